@@ -62,10 +62,11 @@ def test_a_sentence_about_one_cluster_does_not_speak_for_the_other(folder: str, 
     [
         ("pods-stop-in-turn", "n3 loses contact with n2, which has probably stopped", "didn't answer"),
         ("rolling-restart", "found no trouble", "could not reach"),
+        ("forced-node-killed", "2 separate clusters", "lease grant"),  # Only votes link the old nodes.
         ("removal-then-two-stops", "n1 was removed", "n1 loses contact"),
     ],
 )
-def test_the_other_nodes_show_a_planned_stop_before_a_pods_file(
+def test_the_other_nodes_show_what_happened_before_a_pods_file(
     folder: str, right: str, wrong: str, tmp_path: Path
 ) -> None:
     text = as_text(diagnosed(*write_last_processes(RANDOM / folder, tmp_path)), 900)
@@ -76,7 +77,9 @@ def test_the_other_nodes_show_a_planned_stop_before_a_pods_file(
 
 def test_a_timeout_before_a_pods_file_is_no_proof_of_a_stop(tmp_path: Path) -> None:
     for file in (files := write_last_processes(RANDOM / "pods-stop-in-turn", tmp_path)):
-        file.write_text(re.sub(r"\(peer \w+ failed to find local node \w+\)", "(i/o timeout)", file.read_text()))
+        file.write_text(
+            re.sub(r"\(peer \w+ failed to find local node \w+\)", "(connection timed out)", file.read_text())
+        )
 
     assert "probably stopped" not in as_text(diagnosed(*files), 900)
 
@@ -95,14 +98,3 @@ def test_a_cluster_includes_its_voters_without_a_file() -> None:
     found = diagnosed(*sorted((RANDOM / "restored-then-restart").glob("n[23].log.gz")))
 
     assert "n2 seems to lead the cluster of n1 and n2." in found.ending
-
-
-def test_a_vote_puts_two_nodes_into_one_cluster(tmp_path: Path) -> None:
-    for file in (RANDOM / "alarm-then-restore").glob("*.gz"):
-        lines = gzip.decompress(file.read_bytes()).splitlines(keepends=True)
-        (tmp_path / file.stem).write_bytes(
-            b"".join(it for it in lines if not re.search(b"elected leader|became follower", it))
-        )
-    history = history_of(open_traces([str(tmp_path)]).timeline)
-
-    assert len(history.clusters.nodes_in(history.clusters.all[-1])) > 1

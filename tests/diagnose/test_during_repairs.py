@@ -228,7 +228,11 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("alone-after-the-others-died", "don't stop the separate cluster", "first: If you don't want"),
         ("alone-after-the-others-died", "The cluster of n2 and n3 can't accept writes", "The last known leader is"),
         ("restored-then-power-loss", "n3 is down", "could not reach n3"),
-        ("alone-full-and-added-voter", "alarm seems to be on in the cluster of bf5c72 and n3", "files, nobody can write"),
+        (
+            "alone-full-and-added-voter",
+            "alarm seems to be on in the cluster of bf5c72 and n3",
+            "files, nobody can write",
+        ),
         ("restored-then-old-follower-waits", "first: If n2 is still down", "1a. Do this first"),
         ("rotated-beside-own-cluster", "of n1 and n2 can't accept writes: n2 is down", "nobody can write"),
         ("restored-again-alone", "started from a restored snapshot", "so rebuild the cluster"),

@@ -117,5 +117,5 @@ def _is_silent(history: ClusterHistory, cluster: SeenCluster) -> bool:
 
 def _leads_its_side(history: ClusterHistory, win: Sign) -> bool:
     """Return whether the winner's own lines show no end of its role. A removal by another cluster doesn't end it."""
-    ends: Final = ("down", "search", "follower", "lost-majority", "higher-term", "removed-still-running")
+    ends: Final = ("down", "search", "follower", "removed-still-running")
     return not any(history.first(it, win.node, win.at_us + 1) for it in ends)

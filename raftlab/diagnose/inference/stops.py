@@ -19,7 +19,8 @@ _RAFT_WORK: Final = ("election", "voted", "refused-lease", "follows", "leads")
 _SIGNS_OF_A_RUNNING_NODE: Final = ("election", "follows", "leads", "connected", "unreachable", "restarted")
 _CLOSES_CONNECTION: Final = re.compile("failed to read .* on stream .*context canceled")
 """Matches the line in which etcd itself closes a connection to another node."""
-_NETWORK_FAILS: Final = re.compile("timeout|timed out|unreachable|no route|no such host|tls: |x509: ")
+_NETWORK_FAILS: Final = re.compile("timed out|no such host|tls: |x509: ")
+"""Matches the network errors that give the sign "disconnected". Most other network errors give "unreachable"."""
 _LONGEST_SHUTDOWN: Final = 10 * SECOND
 """If a file begins less than this before its process ends, the line about a signal can be missing."""
 _QUICK_SHUTDOWN: Final = SECOND // 2
