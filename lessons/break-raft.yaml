@@ -241,7 +241,7 @@ famous:
   membership-2015:
     title: The membership bug of 2015
     variant: change-before-own-commit
-    about: A new leader changes the voters too early. Even an author of Raft missed this bug until 2015.
+    about: A new leader changes the voters too early. Raft itself had this bug until 2015.
   partition-2020:
     title: The partial partition of 2020
     variant: no-pre-vote

@@ -109,7 +109,7 @@ class Pane(Cells):
             if all(cell_len(it) <= room and not it.endswith("\\") for it in rows):
                 return [(replace(piece, text=it),) for it in rows]
             warning = tr(
-                "This view breaks the command's lines. To copy the command, run `raftlab diagnose` with the same files."
+                "Don't copy this command: the view breaks its lines. To copy it, run `raftlab diagnose` on your files."
             )
             pieces = Piece(warning), *(Piece(it, piece.ink, piece.attributes) for it in rows)
             return [row for it in pieces for row in self.rows((it,), room)]

@@ -362,7 +362,7 @@ async def test_a_board_that_appears_again_never_shows_the_picture_of_an_earlier_
 
         assert "A lease fails" not in board.render_line(0).text + board.render_line(1).text
         await pilot.pause()
-        assert "n1 and n2 each count" in words_in(app, "#board")
+        assert "n1's lease ends before n2 can vote" in words_in(app, "#board")
 
 
 @pytest.mark.parametrize("has_gap", [False, True])
