@@ -36,7 +36,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "last-container-without-majority", "full-cluster-loses-a-node", "last-container-rolling-restart",
 "downgrade-undone", "two-disks-stay-full", "last-node-wiped", "old-data-returns", "two-alarms", "empty-beside-alarm",
 "others-join-the-restored", "forced-in-a-pair", "shutdown-of-both", "expired-then-new-ca", "full-disk-many-starts",
-"last-container-with-alarm", "last-containers-in-one-file",
+"last-container-with-alarm", "last-containers-in-one-file", "last-container-joins-late", "last-containers-forced-out",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
 """
@@ -77,6 +77,8 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("last-containers-in-one-file", "n3 could not start", "no log lines from n3"),
         ("alone-then-adds-a-voter", "and n3 seems to have no leader", "n3 seems to lead"),
         ("learner-restored-alone", "2 separate clusters", "promote"),
+        ("last-container-joins-late", "--force-new-cluster", "won an election at 14:20:18"),
+        ("last-containers-forced-out", "Keep the data of all nodes, even if", "While both clusters"),
         ("port-in-use", "first: Find the other process", "--max-request-bytes"),
         ("port-in-use", "address already in use", "the same problem again"),
         ("start-during-shutdown", "If no process uses the port now, start n1", "no leader"),

@@ -6,7 +6,7 @@ from typing import Final
 
 from raftlab.diagnose.case import Case, election_before, is_handover
 from raftlab.diagnose.counts import OFTEN
-from raftlab.diagnose.history import ANY_NODE
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import (
     ELECTION_TIME,
@@ -17,6 +17,7 @@ from raftlab.diagnose.windows import (
     REPORT_DELAY,
     SAME_TROUBLE,
     SLACK,
+    START_TIME,
 )
 
 _ROLES: Final = ("leads", "follows", "follower", "election", "lost-majority", "started", "restarted")
@@ -117,6 +118,8 @@ def find_unplanned_change(case: Case) -> bool:
     removal = history.first("removed", case.node, new.at_us - JUST_BEFORE, new.at_us)
     if not case.node or removal or (voters and case.node not in voters) or is_handover(history, new):
         return False
+    if _is_news_after_a_start(history, new):
+        return False
     down = history.period("down", case.node, new.at_us)
     if new.node == case.node and won:  # The old leader can restart and win again.
         down = history.last("down", case.node, won.at_us, new.at_us)
@@ -133,6 +136,14 @@ def find_unplanned_change(case: Case) -> bool:
     else:
         case.general.can_be_earlier = True  # The node lost its role at an unknown time before the election ended.
     return True
+
+
+def _is_news_after_a_start(history: ClusterHistory, new: Sign) -> bool:
+    """Return whether only the first leader of a node that has just started shows this win. It can be much older."""
+    lines = history.all("follows", ANY_NODE, new.at_us, new.at_us)
+    follows = next((it for it in lines if it.position == new.position), None)
+    start = follows and history.last("started", follows.node, new.at_us - START_TIME, new.at_us)
+    return bool(start and follows is history.first("follows", start.node, start.at_us))
 
 
 def old_leader_stays_silent(case: Case) -> bool:

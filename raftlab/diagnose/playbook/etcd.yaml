@@ -900,8 +900,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "The data of {old_nodes} can contain changes that {node} doesn't have."
     - text: "{?only_one}{?all_gone}{?!empty}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: &forces-again Also remove `ETCD_FORCE_NEW_CLUSTER` from the node's environment. With this setting, each restart removes all other nodes again. You don't need to restart the node now.
-    - text: "{?only_one}{?!forced_out}{?!old_side}{?!empty}Stop the clients until you have finished the repair."
-      reason: While both clusters accept requests, their data becomes more and more different.
+    - text: "{?only_one}{?!forced_out}{?!old_side}{?!empty}Stop the clients until you have finished the repair. Keep the data of all nodes, even if etcd tells you to delete it."
+      reason: If both clusters accept requests, their data becomes more and more different.
     - text: "{?only_one}{?!all_gone}{?!empty}Remove `--force-new-cluster` from {node}'s flags."
       reason: *forces-again
     - &choose-cluster
