@@ -32,7 +32,7 @@ _MOST_WITHOUT_CLICK: Final = 20
 """If the visitor doesn't click, the cluster pauses after this many commands. That saves the battery."""
 _WORDS: Final = tr(
     "A crown marks the **leader**. An **entry** is one change to the data, such as `x=1`. "
-    "A node's row of entries is its **log**. A **committed** entry is safe for ever, and its boxes are filled."
+    "A node's row of entries is its **log**. A **committed** entry is safe for ever. Until then, its boxes are dashed."
 )
 _prepared: list[Player] = []
 
@@ -100,7 +100,7 @@ class Home(Page):
         for cell in reversed(row.log if row else ()):
             entry = leader.log.entry(cell.index)
             if cell.state == "waiting" and entry and entry.term < leader.current_term:
-                text = tr("{what} is from before the election. {node} can commit it only with a new entry.")
+                text = tr("{what} is from before the election. {node} can commit it only with a new entry (lesson 11).")
                 return text.format(what=entry_name(entry), node=beat.node)
         return ""
 
