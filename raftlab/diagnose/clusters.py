@@ -42,6 +42,11 @@ class SeenCluster(Struct, eq=False):
         return min(starts, key=attrgetter("at_us")) if len(starts) == len(self.stays) else None
 
     @property
+    def first_role(self) -> Sign:
+        """Return the first line that names a leader of this cluster."""
+        return min(self.roles, key=attrgetter("position"))
+
+    @property
     def start_us(self) -> int:
         """Return when this cluster begins. If the files don't show that, the time is before all events."""
         return start.at_us if (start := self.first_start) else -EVER
@@ -89,12 +94,12 @@ class Clusters:
 
     def begins_alone(self, cluster: SeenCluster) -> bool:
         """Return whether the first known leader of this cluster is its only voter."""
-        first = min(cluster.roles, key=attrgetter("position"))
+        first = cluster.first_role
         return self._history.voters(first.node, first.at_us) == [first.peer]
 
     def _is_new(self, cluster: SeenCluster) -> bool:
         """Return whether the files show the beginning of this cluster, with enough nodes for its first election."""
-        first = min(cluster.roles, key=attrgetter("position"))
+        first = cluster.first_role
         voters = self._history.voters(first.node, first.at_us)
         return bool(cluster.first_start) and 2 * len({it.node for it in cluster.stays}) > len(voters) > 0
 

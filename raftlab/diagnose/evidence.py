@@ -317,7 +317,7 @@ class Evidence:
     def can_have_kept_alarm(self, cluster: SeenCluster | None) -> bool:
         """Return whether the cluster shows no alarm, but has begun with old data while an alarm was on."""
         start = cluster.first_start if cluster and not self.has_alarm(cluster) else None
-        if not (cluster and start) or start.has_no_data or self.history.end_of_alarm(cluster.roles[0]):
+        if not (cluster and start) or start.has_no_data or self.history.end_of_alarm(cluster.first_role):
             return False
         return any(it.start_us < start.at_us for it in self._alarms())
 

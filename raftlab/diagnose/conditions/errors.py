@@ -12,10 +12,8 @@ from raftlab.diagnose.windows import SLACK
 def add_end_of_alarm(case: Case) -> None:
     """Extend the case until somebody removes the alarm, or to the end of the files. Also add failed tries to end it."""
     history = case.history
-    lasts = {
-        history.clusters.of(it.node, it.at_us): it for it in case.signs
-    }.values()  # Each cluster has its own alarm.
-    ends = [history.end_of_alarm(it) for it in lasts]
+    lasts = {history.clusters.of(it.node, it.at_us): it for it in case.signs}  # Each cluster has its own alarm.
+    ends = [history.end_of_alarm(it) for it in lasts.values()]
     if not case.mark("back", max(filter(None, ends), key=lambda it: it.at_us) if all(ends) else None):
         case.mark("removed", history.last("alarm-removed", start_us=case.start_us))
         if removed := case.marks.get("removed"):  # Show how soon the alarm returns.

@@ -139,7 +139,7 @@ def find_unplanned_change(case: Case) -> bool:
 
 
 def _is_news_after_a_start(history: ClusterHistory, new: Sign) -> bool:
-    """Return whether only the first leader of a node that has just started shows this win. It can be much older."""
+    """Return whether we know of this win only from a node that has just started. The win can be much older."""
     lines = history.all("follows", ANY_NODE, new.at_us, new.at_us)
     follows = next((it for it in lines if it.position == new.position), None)
     start = follows and history.last("started", follows.node, new.at_us - START_TIME, new.at_us)

@@ -15,7 +15,7 @@ from raftlab.diagnose.windows import SLACK
 
 
 class Side(Struct, frozen=True, kw_only=True):
-    """The state of one of several clusters that seem to run at the end of the files.
+    """The state of one of several clusters that matter at the end of the files.
 
     Attributes:
         nodes: These nodes are in this cluster. Some of them can be down, or have no log file.
@@ -23,7 +23,7 @@ class Side(Struct, frozen=True, kw_only=True):
         moved: These voters are now in other clusters.
         leader: This node still leads.
         is_alone: The leader is the only voter.
-        is_lost: No node leads, or a node that runs finds no leader.
+        is_lost: No node leads, and a running node has logged that it lost its leader.
         has_too_few: Without `down` and `moved`, the voters are no majority.
         silent: The files don't show whether these nodes still run.
     """

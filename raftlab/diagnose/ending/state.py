@@ -35,7 +35,7 @@ class Ending(Struct, frozen=True, kw_only=True):
         doubtful_leader: This node seems to lead, but two processes can have logged its lines.
         unreplaced: This leader is down, and no node starts an election.
         cluster: This is the cluster of the last leader, if the files are from etcd.
-        sides: If several clusters seem to run, this list has each of them. Otherwise it is empty.
+        sides: If several clusters matter at the end, this list has each of them. Otherwise it is empty.
         shutdown: The files end with a shutdown.
         size: This is the number of voters.
         down: These nodes are down.
