@@ -222,7 +222,7 @@ class LearnScreen(Acting):
     @property
     def has_unread_text(self) -> bool:
         """Whether the step is over, but the end of its text is still hidden."""
-        panes = self.query(ProsePane)  # A closing screen has no pane.
+        panes = self.query(LessonPane)  # A closing screen has no pane.
         return self._is_step_over and any(it.has_rows_below for it in panes)
 
     def _pause_at_result(self) -> None:

@@ -51,10 +51,13 @@ class LessonPane(ProsePane):
     def __init__(self, keys: KeyLine) -> None:
         super().__init__(id="text", margin=2)
         self._keys = keys
+        self.hidden_lines = 0  # This many lines don't fit. The pane's `size` is right only after Textual's next layout.
 
-    def begin_anew(self) -> None:
-        super().begin_anew()
-        self._keys.redraw()
+    @property
+    def has_rows_below(self) -> bool:
+        """Whether the end of the text is hidden."""
+        top = self.top if self._wanted_top is None else self._wanted_top
+        return max(0, top) < self.hidden_lines
 
     def scroll_lines(self, rows: int) -> None:
         super().scroll_lines(rows)
@@ -89,7 +92,7 @@ class LessonText:
         return self._screen.controls.asks and not self._screen.controls.reply()
 
     def show(self) -> None:
-        screen, pane = self._screen, self._screen.query_one(ProsePane)
+        screen, pane = self._screen, self._screen.query_one(LessonPane)
         if screen.show.is_playing and not self.wants_picture:
             self.wants_picture = None  # The learner must see the animation, so forget the choice of the text.
         width = _WIDTH_BESIDE if screen.beside else screen.size.width
@@ -115,7 +118,9 @@ class LessonText:
         to_picture = [] if self.with_picture else [(), *prose(tr("Press `tab` to see the picture."), "muted")]
         if spaced_height + len(to_picture) <= layout.lines:
             parts = spaced  # Without the picture, there can be room for the empty lines again.
-        pane.show_lines([line for part in (*parts, to_picture) for line in part])
+        lines = [line for part in (*parts, to_picture) for line in part]
+        pane.hidden_lines = pane.height_of(lines, width) - layout.lines
+        pane.show_lines(lines)
         if self.needs_scrolling:
             pane.scroll_to_row(min(sum(heights) + len(to_picture) - layout.lines, self._lowest_top(heights)))
             self.needs_scrolling = False

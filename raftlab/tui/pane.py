@@ -57,11 +57,6 @@ class Pane(Cells):
         self._lines = lines
         self.redraw()
 
-    @property
-    def has_rows_below(self) -> bool:
-        """Whether the end of the text is hidden."""
-        return 0 < self.size.height < self.height_of(self._lines, self.size.width) - self.top
-
     def scroll_lines(self, rows: int) -> None:
         self.top += rows
         self.redraw()

@@ -111,9 +111,9 @@ async def test_enter_says_read_on_only_if_text_is_hidden() -> None:
         screen = app.screen
         while screen.play.index < 4:  # In these steps, the text gets more room when its explanation appears.
             await pilot.press("s" if screen.controls.is_open else "enter")
-            for _ in range(20):  # After a new layout, a busy machine can need several frames.
-                if "read on" in words_on(app):
-                    await pilot.pause(0.02)
+            screen.show.finish()
+            screen._move(0)  # The animation ends, and the next key can come before Textual's next layout.
+            assert not screen.has_unread_text
             assert "read on" not in words_on(app)
 
 
@@ -126,9 +126,12 @@ async def test_the_label_of_enter_follows_the_mouse_wheel_and_the_height_of_the_
         pane.scroll_lines(99)
         assert "read on" not in words_on(app)
 
-        pane.styles.height = 5
-        await pilot.pause()
+        pane.scroll_lines(-99)
         assert "read on" in words_on(app)
+
+        await pilot.resize_terminal(124, 60)
+        await pilot.pause()
+        assert "read on" not in words_on(app)
 
 
 async def test_a_late_redraw_leaves_a_lesson_alone_that_is_half_closed() -> None:
