@@ -6,7 +6,7 @@ from typing import Any
 
 import click
 
-from raftlab.cli import etcd_bench, etcd_compare, etcd_demo, etcd_writes
+from raftlab.cli import etcd_bench, etcd_compare, etcd_databases, etcd_demo, etcd_writes
 from raftlab.cli.errors import with_verdict
 from raftlab.cli.etcd_live import attach, up
 from raftlab.cli.help import examples
@@ -30,6 +30,8 @@ command.add_command(up)
 command.add_command(attach)
 command.add_command(etcd_bench.command)
 command.add_command(etcd_compare.command)
+command.add_command(etcd_databases.compare_databases)
+command.add_command(etcd_databases.print_missing_keys)
 command.add_command(etcd_demo.command)
 command.add_command(etcd_writes.command)
 

@@ -176,7 +176,8 @@ def _finding_for(known: Evidence, cases: list[Case], together: Collection[str]) 
     )
     actions = actions_for(known, case, values)
     if last.has("other_refusal") and not known.outcomes[last].works_again:
-        actions = (filled(Advice(tr("Follow the advice for the later problem with {node}'s certificate.")), values),)
+        text = tr("You need no steps for this finding: another problem with {node}'s certificate has replaced it.")
+        actions = (filled(Advice(text, needs_nothing=True), values),)
     return Finding(
         case.kind, _headline(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
         tuple(steps), next((it.event for it in steps), case.first.position),

@@ -85,6 +85,8 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
     values = ending.values() | {"down": [it for it in down if it not in starting], "starting": starting}
     values["voters_down"] = [it for it in values["down"] if it in known.voters]
     values["region"] = known.region
+    if findings[0].kind == "restored-differently":
+        values["all_restored"] = False  # "One cluster" would sound like a success.
     values["all_blocked"] = all(known.history.waits_for_a_lock(it, known.history.end_us) for it in ending.down)
     later_win = _later_win(known, findings[0])
     if known.shows_majority():

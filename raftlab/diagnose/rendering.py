@@ -160,7 +160,8 @@ def _advice(diagnosis: Diagnosis, finding: Finding) -> tuple[str, Sequence[Actio
         return next_step(diagnosis) if main.do_first else "", main.do_first
     if finding.repeats_advice(main):
         return tr("Follow the advice for the main finding."), ()
-    return sentences(AFTER_MAIN, THEN) if finding.do_first and finding.waits_for(main) else "", finding.do_first
+    has_work = any(not it.needs_nothing for it in finding.do_first)
+    return sentences(AFTER_MAIN, THEN) if has_work and finding.waits_for(main) else "", finding.do_first
 
 
 def numbered(actions: Sequence[Action]) -> list[tuple[Action, str]]:

@@ -68,7 +68,7 @@ def test_each_alternative_begins_with_its_condition() -> None:
 def test_an_alternative_follows_only_an_action_that_has_a_condition() -> None:
     for advice in system_of("etcd").advice.values():
         for first, second in pairwise(advice):
-            assert not second.is_fallback or re.match(r"(\{\?!?\w+\})*(If|When|From a [\w' ]+: if) ", first.text)
+            assert not second.is_fallback or re.match(r"(\{\?!?\w+\})*(If|When) ", first.text)
 
 
 def test_a_repair_that_is_left_out_takes_its_alternative_with_it() -> None:
@@ -306,7 +306,7 @@ def test_a_node_with_damaged_data_gets_no_forced_start(tmp_path: Path) -> None:
         c=f"15.000000 {WRONG_CHECKSUM}",
     )
 
-    assert "compare the databases of all nodes" in text
+    assert "raftlab etcd databases" in text
     assert "--force-new-cluster" not in text
 
 
@@ -314,7 +314,7 @@ def test_the_last_good_node_is_used_even_if_it_is_down(tmp_path: Path) -> None:
     story = "healthy; 5 b stops; 8 a stops; 9 c stops"
     text = advice_after(tmp_path / "logs", story, a=f"20.000000 {WRONG_CHECKSUM}", b=f"15.000000 {WRONG_CHECKSUM}")
 
-    assert "Do this for all such nodes, one at a time" in text
+    assert "bring each node's database up to date" in text
     assert "The cluster needs a majority" not in text
 
 
@@ -438,7 +438,10 @@ def test_the_check_for_a_leader_needs_no_leader(kind: str) -> None:
     ("name", "pattern"),
     [
         ("addstop-35", r"2\. If the cluster has a leader again.*3\. If there is still no leader.*4\. If the earlier"),
-        ("forcenew-35", r'3\. Choose which cluster.*4\. Save the keys.* get "" --prefix.*5a\. If you choose'),
+        (
+            "forcenew-35",
+            r"3\. Choose which cluster.*4\. Save a snapshot of the cluster that you give.*5a\. If you choose",
+        ),
         ("nofile-34", r"\d\. On each running node, find the client.*when \w+ has run again for a few minutes"),
     ],
 )
@@ -519,8 +522,8 @@ def test_the_main_advice_removes_a_voter_that_never_answers(outage: str, is_advi
     ("name", "numbers"),
     [
         ("forcenew-35", "1 2 3 4 5a 5b 6 7 8"),
-        ("torn-35", "1 2 3a 3b 4 5a 5b 6 7 8 9 10 11"),
-        ("addstop-35", "1 2 3 4 5 6a 6b 7 8 9 10 11"),
+        ("torn-35", "1 2 3a 3b 4 5 6 7 8 9 10"),
+        ("addstop-35", "1 2 3 4 5 6 7 8 9 10"),
     ],
 )
 def test_alternatives_share_one_number(name: str, numbers: str) -> None:
@@ -698,7 +701,7 @@ def test_only_a_node_without_pre_vote_must_turn_it_on(tmp_path: Path, before: st
 
 def test_each_restore_compares_all_nodes_first_and_keeps_the_hash_check() -> None:
     advice = system_of("etcd").advice
-    rule = [it for it in advice["rebuild"] if "snapshot status" in it.command]
+    rule = [it for it in advice["rebuild"] if "etcd databases" in it.command]
 
     for kind in advice.keys() - {"restored-too-few"}:  # This advice only completes a restore, with the same file.
         for place, action in enumerate(advice[kind]):

@@ -17,7 +17,7 @@ def test_nodes_that_keep_their_databases_do_not_count_as_repaired() -> None:
     text = as_text(diagnosed(OUTAGES / "keptdb-35"), 1000)
 
     assert text.startswith("n2 and n3 started with an empty log, but kept their databases.")
-    assert re.search("first: Stop the clients.*cp -a.*hashkv.*snapshot restore.*another file", text, re.DOTALL)
+    assert re.search("first: Stop the clients.*cp -a.*hashkv.*snapshot restore.*other files", text, re.DOTALL)
     assert not re.search("without its data|works with other nodes again|endpoint health|lack its old data", text)
 
 
@@ -43,7 +43,7 @@ def test_the_advice_compares_the_hashes_even_without_a_proof(tmp_path: Path, out
         ("healthy; 10 c stops; 20 c restores; 21 ab is-foreign-to c", "member remove.*member add.*state=existing.*1b"),
         (
             "0 ab boots; 1 ab restores; 1 a voters 10; 1 b voters 11; 2 ab leads 2",
-            "--keys-only.*another file.*hashkv",
+            "--keys-only.*other files.*hashkv",
         ),
     ],
 )

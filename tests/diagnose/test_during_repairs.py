@@ -37,6 +37,8 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "downgrade-undone", "two-disks-stay-full", "last-node-wiped", "old-data-returns", "two-alarms", "empty-beside-alarm",
 "others-join-the-restored", "forced-in-a-pair", "shutdown-of-both", "expired-then-new-ca", "full-disk-many-starts",
 "last-container-with-alarm", "last-containers-in-one-file", "last-container-joins-late", "last-containers-forced-out",
+"old-ca-on-one-node", "last-containers-with-old-ca", "copy-of-the-leader", "last-containers-two-wiped",
+"last-containers-with-higher-quota",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
 """
@@ -60,6 +62,13 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
 @pytest.mark.parametrize(
     ("folder", "right", "wrong"),
     [
+        ("old-ca-on-one-node", "Then restart only n1.", "undo the change"),
+        ("last-containers-with-old-ca", "n1 was cut off, probably because only n2 and n3 got a new CA", "n3's own CA"),
+        ("copy-of-the-leader", "can't tell whether n2 still has a majority", "with a majority"),
+        ("last-containers-two-wiped", "n2 and n3 started without their data and formed a", "whether the cluster is"),
+        ("last-containers-with-higher-quota", "first: If each node's limit is now far above", "first: Save a snapshot"),
+        ("replaced-after-the-start", "n2 is down", "--force-new-cluster"),
+        ("replaced-after-the-start", "n2 is down", "19 s later"),
         ("downgrade-undone", "the cluster needed etcd 3.5", "--pre-vote"),
         ("downgrade-undone", "n3 starts with etcd 3.4.23", "whether this change matters"),
         ("two-disks-stay-full", "n1 and n2 are down", "last sign of this trouble"),
@@ -305,12 +314,12 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("delay-like-clock-difference", "The network or the nodes were probably slow", "clock"),
         ("damaged-wals-after-restore", "one directory for each node", "one directory at a time"),
         ("damaged-wals-after-restore", "Lines that begin with `#` don't run", "run the command for each of them"),
-        ("damaged-wals-after-restore", "for example from before and after a restore", "each with its own keys"),
+        ("damaged-wals-after-restore", "the data that you need most", "each with its own keys"),
         ("damaged-wals-after-restore", "n3 restarted, but found no majority", "can write. A majority"),
         ("databases-deleted-after-restore", "n3 restarted, but found no majority", "can write. A majority"),
         ("kept-database-replaced", "snapshot of each running node", "snapshot of each node"),
         ("kept-database-replaced", "A snapshot from the leader can replace", "seems to be over"),
-        ("kept-database-replaced", "If you also need other versions", "decide which version"),
+        ("kept-database-replaced", "If you also need keys from other files", "decide which version"),
         ("kept-database-replaced", "list the last writes in the old WALs", "its followers' WALs"),
         (
             "databases-deleted-after-restore",

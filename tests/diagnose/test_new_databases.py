@@ -23,7 +23,13 @@ from tests.diagnose.test_ways_through_the_advice import REPAIRS, answer
     ],
 )
 def test_a_new_database_is_the_main_finding_and_its_advice_brings_the_keys_back(folder: str, headline: str) -> None:
-    steps = "Read a few old keys", "remove all nodes that lack them", "find the backup", "is a `del`", "same hash"
+    steps = (
+        "Read a few old keys",
+        "remove all nodes that lack them",
+        "copy them from a backup",
+        "is a `del`",
+        "same hash",
+    )
 
     assert answer(folder).startswith(headline)
     assert re.search(".*".join(steps), answer(folder).partition("Also found")[0], re.DOTALL)
@@ -65,9 +71,7 @@ def test_a_rebuild_keeps_the_last_database_with_the_restored_keys(folder: str, w
 
     assert [bool(re.search(warning, it)) for it in steps] == [True] * count
     assert re.search("Risk: .*overwrite (the last database with )?these keys", answer(folder))
-    assert re.search(
-        "the databases in your copies.*from before that restore.*Among the files that have this key", answer(folder)
-    )
+    assert re.search("raftlab etcd databases.*each copy of a data directory", answer(folder), re.DOTALL)
 
 
 def test_many_entries_without_keys_prove_no_loss() -> None:

@@ -121,7 +121,7 @@ def test_the_list_add_has_exactly_the_functions_named_add() -> None:
 
 @pytest.mark.parametrize(
     ("purpose", "words"),
-    [("add-node", "member add"), ("new-cluster", "snapshot restore|--force-new"), ("save-snapshot", "snapshot save")],
+    [("add-node", "member add"), ("new-cluster", "snapshot restore|--force-new"), ("save-snapshot", "save (?!now.db)")],
 )
 def test_an_action_has_the_purpose_of_its_command(purpose: str, words: str) -> None:
     assert [it.text for it in all_advice() if (it.purpose == purpose) != bool(re.search(words, it.command))] == []

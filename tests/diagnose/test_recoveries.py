@@ -68,12 +68,12 @@ def test_a_restored_node_starts_without_its_old_wal(tmp_path: Path) -> None:
     [
         (
             "nowals-35",
-            "without their WALs .* n3 still had a database with keys.* databases of all nodes",
+            "without their WALs .* n3 still had a database with keys.* etcd databases",
             "empty cluster|lack its",
         ),
         (
             "nowals-34",
-            "only without their WALs.*can time out.* databases of all nodes",
+            "only without their WALs.*can time out.* etcd databases",
             "started without their WALs|empty cluster|seems to lack",
         ),
         ("restorerunning-35", "but n3 kept running with its old data.* the same hash", "restarts with"),
@@ -147,25 +147,25 @@ def test_the_ending_names_the_old_leader_whose_file_just_ends() -> None:
     assert "raftlab can't tell whether n3 still runs after 07:31:04." in diagnosed(OUTAGES / "emptyrepair-35").ending
 
 
-REBUILD = "copy each node's data.*start it alone.*one at a time.*snapshot status.*--skip-hash-check.*endpoint hashkv"
+REBUILD = "copy each node's data.*one node at a time.*etcd databases.*--skip-hash-check.*endpoint hashkv"
 
 
 @pytest.mark.parametrize(
     ("outage", "right", "wrong"),
     [
-        ("leader-behind", "n1 had revision 41.*n3 had only 31.*databases of all nodes", "new-keys.db` has"),
-        ("forced-behind", "choose the old cluster, stop.*base64 -d.*merge.txt", "in Base64"),
+        ("leader-behind", "n1 had revision 41.*n3 had only 31.*etcd databases", "new-keys.db` has"),
+        ("forced-behind", "choose the old cluster, stop.*keys.sh", "in Base64"),
         ("stale-survivor", REBUILD, "--force-new-cluster|`member/snap` away on"),
         ("two-databases", "copy each node's data.*`member/snap` away", "nobody could write for at least"),
         ("removed-survivor", f"{REBUILD}.*need n3, keep a copy", "Restore a backup only"),
-        ("partly-restored", "Only the old data directories.*--skip-hash-check.*keys.json", "snapshot save"),
+        ("partly-restored", "Only the old data directories.*--skip-hash-check.*keys.sh", "save FILE"),
         ("corrupt-majority", "compare the values.*member remove", "remove the node with the different hash"),
         (
             "two-databases",
-            "` away.*nodes together.*oldest unchanged keys.*one at a time",
+            "` away.*nodes together.*oldest unchanged keys.*one node at a time",
             "applies the committed|never restored",
         ),
-        ("empty-voter", "first: Copy the old data.*n1 and n2.*keys.json.*member remove", "mount, restart|that ended"),
+        ("empty-voter", "first: Copy the old data.*n1 and n2.*keys.sh.*member remove", "mount, restart|that ended"),
         ("empty-voter-repaired", "first: Copy the old data", "seems to be over"),
         ("empty-voter-restarted", "first: Copy the old data", " start n2 with this data|mount, and start n2"),
         ("quick-restart", "Start n2, n3, n4 and n5", "write: n3, n4 and n5 are down"),
@@ -175,18 +175,18 @@ REBUILD = "copy each node's data.*start it alone.*one at a time.*snapshot status
             "don't start a node with such a WAL to get a majority",
             "[Rr]epair n1 (first|before)|Start n1",
         ),
-        ("two-empty", "If n1 is still running, save a snapshot of n1.*merge.txt", "snapshot of n3"),
+        ("two-empty", "If n1 is still running, save a snapshot of n1.*keys.sh", "snapshot of n3"),
         ("two-empty", "If n3 works again now, skip the next steps", "Start n1"),
         ("two-empty-restored", "If the old keys are there, don't stop", "can now mix|at once|stop all nodes"),
-        ("all-restored", "has the old keys.*`etcdctl put`.*state=existing", "at once|Stop the clients|stop all nodes"),
-        ("two-versions", "several versions of the data.*restore each node.*merge.txt", "with the highest revision"),
-        ("new-voter", "repair n4 first.*with the highest revision", "data is missing on n4|another backup"),
+        ("all-restored", "has the old keys.*keys.sh.*state=existing", "at once|Stop the clients|stop all nodes"),
+        ("two-versions", "data that you need most.*restore each node.*keys.sh", "with the highest revision"),
+        ("new-voter", "repair n4 first.*with the newest data", "data is missing on n4|another backup"),
         ("database-and-wal", "The first node stopped at 03:46:30", "The nodes stopped at"),
         ("database-and-wal", "move `member/snap` away on n1[.]", "each node with a bad database"),
         ("two-backups", "most nodes have the wrong values", "Repair n1, n2 and n3"),
         ("short-databases", "`member/snap` away on n1 and n2.*nodes together", "Start n1 and n2"),
-        ("stale-survivor", "gives an error or revision 0.*WAL can still have.*status DB.*restore DB", "restore FILE"),
-        ("stale-survivor", "alone for 10 s once more. If there is still no revision", "two steps|nodes together"),
+        ("stale-survivor", "shows no keys for a node.*etcd databases.*restore DB", "restore FILE"),
+        ("stale-survivor", "Then run this node alone once more", "two steps|nodes together"),
         ("hanging-starts", "n2 and n3 began to start.*n3 tries to start.*directories are empty", "are down"),
         ("hanging-starts", "first: Check whether n2 and n3 hang", "or earlier. Too few|Start n2|Enough nodes ran"),
         ("rolled-back", "database can lack the last confirmed writes", "one at a time"),
@@ -199,8 +199,8 @@ REBUILD = "copy each node's data.*start it alone.*one at a time.*snapshot status
         ("old-database", "first: Start n3", "If n3 is down"),
         ("restored-after-empty-starts", "^n1 and n2 could not start", "empty cluster|still on n3"),
         ("forced-behind", "When n1 started, its commit index was higher than n3", "perhaps n3 doesn't have"),
-        ("forced-behind", "merge.txt.*old WAL of every node.*writes OLD_DIR.*hashkv", "before the restore. If"),
-        ("rolled-back", "merge.txt.*writes in the old WALs", "version that you have restored"),
+        ("forced-behind", "keys.sh.*old WAL of every node.*writes OLD_DIR.*hashkv", "before the restore. If"),
+        ("rolled-back", "keys.sh.*writes in the old WALs", "version that you have restored"),
         ("forced-after-crash", "n2 crashed or was killed", "n3 replaced it|n3 was the leader"),
         ("both-forced", "remove this flag.*snapshot restore DB", "restore FILE"),
         (
@@ -209,7 +209,7 @@ REBUILD = "copy each node's data.*start it alone.*one at a time.*snapshot status
             "can't use its Raft log",
         ),
         ("unseen-stop", "from 10:15:26 or earlier.*move n2's data directory", "From about 10:15:26"),
-        ("rolled-back", "last keys.*snapshot restore.*raftlab etcd writes.*hashkv.*watch keys", "a key that the"),
+        ("rolled-back", "etcd databases.*snapshot restore.*raftlab etcd writes.*hashkv.*watch keys", "a key that the"),
     ],
 )
 def test_the_advice_keeps_the_keys_that_still_exist(outage: str, right: str, wrong: str) -> None:
@@ -229,7 +229,7 @@ def test_an_error_without_a_time_does_not_date_the_outage() -> None:
 
 def test_the_repair_of_two_running_clusters_saves_the_keys_before_it_stops_a_node() -> None:
     actions = diagnosed(OUTAGES / "twoleaders-35").findings[0].do_first
-    place = next(at for at, it in enumerate(actions) if "> keys.json" in it.command)
+    place = next(at for at, it in enumerate(actions) if it.purpose == "save-snapshot")
 
     assert not actions[place].text.startswith("If")
     assert not any(re.search("(?i)stop (?!the clients)", it.text) for it in actions[:place])

@@ -409,4 +409,4 @@ def test_an_only_voter_is_restored_from_its_own_database_only_if_its_data_is_bey
 
     (finding,) = (it for it in findings if it.kind == "new-voter-missing")
     assert any("from its own database" in it.text for it in finding.do_first) == is_trusted
-    assert any("snapshot status" in it.command for it in finding.do_first) != is_trusted
+    assert any("etcd databases" in it.command for it in finding.do_first) != is_trusted

@@ -107,4 +107,4 @@ def test_a_later_error_of_a_certificate_ends_the_earlier_one() -> None:
 
     assert (active.kind, earlier.kind) == ("certificate-early", "certificate-expired")
     assert "no sign" not in earlier.effect
-    assert [it.text for it in earlier.do_first] == ["Follow the advice for the later problem with n3's certificate."]
+    assert [it.needs_nothing for it in earlier.do_first] == [True]

@@ -45,7 +45,7 @@ def test_a_database_that_the_new_cluster_has_used_never_gets_its_old_wal_back() 
 @pytest.mark.parametrize(
     ("folder", "goal"),
     [
-        ("wrong-directory", "Do you also need keys from another file, such as a snapshot that you have saved?"),
+        ("wrong-directory", "If you also need keys from other files"),
         ("no-databases", "When the cluster works again, check your newest keys"),
     ],
 )
@@ -64,7 +64,7 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
 @pytest.mark.parametrize(
     ("folder", "words"),
     [
-        ("wrong-directory", "can mix both versions"),
+        ("wrong-directory", "can mix the data of both clusters"),
         ("wrong-directory-stuck", "n1 has restarted and found a leader, but its first request still timed out at"),
         ("downgraded", "don't rebuild if all nodes are healthy and have your keys."),
         ("four-down", "Without n1, n2, n3 and n4, too few nodes are running."),
@@ -74,7 +74,7 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
         ("old-leader-starts-too", "Perhaps these keys are still on n3."),
         ("three-snapshots", "n1, n2 and n3 were restored from at least 3 different snapshots"),
         ("two-empty-cannot-join", "If n2 works again now, skip the next steps."),
-        ("no-databases", "Among the files that have this key"),
+        ("no-databases", "raftlab etcd databases"),
         ("no-databases", "Do this step for n"),
         ("locked", "Replace only one node at a time. If this step has repaired the cluster, skip the remaining steps."),
         ("databases-made-from-wals", "check your newest keys, and the oldest keys that no client has changed."),
@@ -82,7 +82,7 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
         ("open-files", "If you have raised the limit, restart n1."),
         ("new-addresses", "Before, the value was `http://127.0.0.1:2319"),
         ("new-databases-never-restored", "1b. If the cluster has a leader and a node's data is gone, remove"),
-        ("no-databases", "Move this node's `member/snap` away, unless you have already done so"),
+        ("no-databases", "move its `member/snap` away, unless you have already done so"),
         ("two-damaged-wals", "Do this first: Rebuild the cluster"),
         ("two-damaged-wals", "n1 tries to start. So it was probably not running before. Without n1"),
         ("../outages/nowals-35", "Keep all nodes stopped."),
@@ -135,7 +135,7 @@ def test_a_restored_node_with_the_old_keys_needs_no_second_restore() -> None:
     (number,) = re.findall(r"If the old keys are there, go to step (\d+)\.", text)
 
     assert re.search(
-        f"  {number}. Do you also need keys.*add each node that this cluster lacks.*hashkv", text, re.DOTALL
+        f"  {number}. If you also need keys.*add each node that this cluster lacks.*hashkv", text, re.DOTALL
     )
 
 
@@ -211,13 +211,6 @@ def test_one_step_checks_the_disks_of_all_nodes_that_work_again() -> None:
 
     assert "on the machines of n1, n2 and n3" in text
     assert "The steps above" not in text
-
-
-def test_a_user_with_only_a_backup_goes_straight_to_the_restore() -> None:
-    text = answer("three-crash-together")
-    (number,) = re.findall(r"a\. From a node's data: .*b\. From a backup: .*?Then go to step (\d+)\.", text, re.DOTALL)
-
-    assert f"  {number}. If you have chosen a file, restore each node from it." in text
 
 
 @pytest.mark.parametrize("three_are_lost", ["40 cde stops; 42 a asks 3", "40 a asks 3; 42 a asks 4; 44 a asks 5"])

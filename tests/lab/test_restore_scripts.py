@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import json
 import os
-import shutil
 import socket
 import subprocess
-from base64 import b64decode, b64encode
+import sys
+from base64 import b64decode
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -46,25 +46,29 @@ def run(client_url: str, tmp_path: Path) -> Shell:
     return in_shell
 
 
-@pytest.mark.parametrize("change", ["", "false"], ids=["unedited", "first-read-fails"])
-def test_the_script_adds_only_missing_keys(run: Shell, tmp_path: Path, change: str) -> None:
-    if not shutil.which("jq"):
-        pytest.skip("jq is not installed")
+def test_the_advice_adds_only_missing_keys(run: Shell, tmp_path: Path) -> None:
+    def keys() -> dict[bytes, bytes]:
+        found = json.loads(run("etcdctl --endpoints=CLIENT_URL get '' --prefix -w json"))["kvs"]
+        return {b64decode(it["key"]): b64decode(it.get("value", "")) for it in found}
+
     actions = diagnosed(OUTAGES.parent / "during-repairs" / "old-copies").findings[0].do_first
-    save, merge = (it.command for it in actions if "keys.json" in it.command)
-    missing = {b"empty": b"", b'-a "$(b)"\n\xff': b"\0\xfe%s\\\n"}
-    saved = {b"changed": b"old", b"same": b"1", **missing}
-    pairs = [{"key": b64encode(key).decode(), "value": b64encode(it).decode() or None} for key, it in saved.items()]
-    (tmp_path / "keys.json").write_text(json.dumps({"kvs": pairs}))
-    run("etcdctl --endpoints=CLIENT_URL put changed new && etcdctl --endpoints=CLIENT_URL put same 1")
+    (advice,) = (it.command for it in actions if "keys.sh" in it.command)
+    (tmp_path / "fill.sh").write_text(r"""
+        etcdctl put changed old; etcdctl put same 1; etcdctl put empty ''
+        printf '\0\xfe%%s\\\n' | etcdctl put -- $'-a "$(b)"\n\xff'
+        etcdctl put leased 1 --lease "$(etcdctl lease grant 600 | cut -d' ' -f2)"
+        etcdctl snapshot save OTHER_DATA
+        etcdctl del '' --prefix; etcdctl put same 1; etcdctl put changed new; etcdctl compact --physical 9
+    """)
+    run("ETCDCTL_ENDPOINTS=CLIENT_URL bash -e fill.sh")
 
-    output = run(merge.replace("etcdctl", change, 1) if change else merge)
+    run(advice.replace("raftlab", f"{sys.executable} -m raftlab"))
+    run("ETCDCTL_ENDPOINTS=CLIENT_URL bash -e keys.sh")
 
-    after = json.loads(run(f"{save} && cat keys.json"))["kvs"]
-    assert {b64decode(it["key"]): b64decode(it.get("value", "")) for it in after} == saved | {b"changed": b"new"}
-    assert b"skipped: changed\n" in output
-    assert b"added: empty\n" in output
-    assert (b"skipped: same\n" in output) == bool(change)
+    assert keys() == {b"changed": b"new", b"same": b"1", b"empty": b"", b'-a "$(b)"\n\xff': b"\0\xfe%s\\\n"}
+    assert "# etcdctl put -- changed old\n" in (script := (tmp_path / "keys.sh").read_text())
+    assert "# etcdctl put -- leased 1\n" in script
+    assert "same" not in script
 
 
 def test_the_writes_begin_at_the_last_entry_of_a_backup(run: Shell, tmp_path: Path) -> None:
@@ -97,3 +101,17 @@ def test_a_damaged_backup_gives_no_traceback(run: Shell, tmp_path: Path) -> None
             path.write_bytes(damaged)
             with suppress(RaftlabError):
                 read_database(path)
+
+
+def test_raftlab_finds_the_newest_backup_after_a_deletion(run: Shell, tmp_path: Path) -> None:
+    def verdict(*names: str) -> str:
+        output = CliRunner().invoke(main, ["etcd", "databases", *(str(tmp_path / it) for it in names)]).output
+        return output.replace(f"{tmp_path}/", "").split("\n\n")[1]
+
+    steps = "put a 1", "put b 1", "snapshot save old", "put a 2", "del b", "snapshot save new", "compact --physical 5"
+    run(" && ".join(f"etcdctl --endpoints=CLIENT_URL {it}" for it in (*steps, "snapshot save compacted")))
+
+    assert verdict("old", "new") == "new seems to have the newest data.\n"
+    assert "compacted seems to have the newest data.\n  compacted lacks 1 value that old has. Its key is `b`." in (
+        verdict("old", "compacted")
+    )

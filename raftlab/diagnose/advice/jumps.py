@@ -22,8 +22,6 @@ def with_jumps(finding: Finding) -> Finding:
         jump = tr("If this step has repaired the cluster, skip the remaining steps.")
         if goal and action.purpose == "check-keys":
             jump = tr("If the old keys are there, go to step {number}.", number=goal[0])
-        elif goal and action.skips_through == "choose-file":
-            jump = tr("Then go to step {number}.", number=goal[0])
         elif goal:
             jump = tr("If this step has repaired the cluster, go to step {number}.", number=goal[0])
         actions[place] = replace(action, text=sentences(action.text, jump))

@@ -122,6 +122,8 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
             return follows_soon and case.nodes == [main.first.node] and not main.has("new_leader")
         case "log-behind", "unreachable" if main.marks.get("failed") in case.signs:
             return not case.has("new_leader")
+        case "old-ca", "rolling-restart" | "stopped":
+            return {*case.nodes} <= {*main.others} and case.start_us <= main.marks["start"].at_us
         case "new-voter-missing", "unreachable" if never_answered(case.history, case.node):
             return case.node in (*main.nodes, *main.membership.new_voter)
         case "new-voter-missing", "stopped" if main.marks.get("voter_signal") is case.first:

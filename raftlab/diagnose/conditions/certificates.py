@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from typing import Final
 
 from msgspec.structs import replace
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
-from raftlab.diagnose.history import ANY_NODE, ClusterHistory
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.outcome import surely_wrong_us
+from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import EVER, REPORT_DELAY, SLACK
 
 
@@ -40,6 +42,39 @@ def add_rejected_connections(case: Case) -> None:
         case.first = case.marks["first"] = case.marks["worst"] = case.signs[0]
         case.last = case.marks["last"] = case.signs[-1]
         case.start_us = min(case.start_us, case.first.at_us)
+
+
+def find_nodes_with_the_old_ca(case: Case) -> bool:
+    """Find the nodes that a change of the CA has left behind: the majority has restarted, and works without them."""
+    case.nodes = sorted(it for it in {it.node for it in case.signs} if _is_left_behind(case, it))
+    if not case.nodes:
+        return False
+    refusals = [it for it in case.signs if it.node in case.nodes]
+    case.others = sorted({it.peer for it in refusals}.difference(case.nodes))
+    theirs = next(it for it in reversed(case.signs) if it.node in case.others and it.peer in case.nodes)
+    start = max(_last_starts(case.history, case.others, refusals[-1].at_us), key=lambda it: it.at_us)
+    case.marks = {"first": refusals[-1], "refusal": theirs, "start": start}
+    return True
+
+
+def _is_left_behind(case: Case, node: str) -> bool:
+    """Return whether this node and a majority refuse each other's CA, since each node of that majority restarted."""
+    history, signs = case.history, [it for it in case.signs if it.logged.unknown_ca]
+    own = [it for it in signs if it.node == node]
+    others, last_us = {it.peer for it in own}, own[-1].at_us if own else -EVER
+    starts = _last_starts(history, others, last_us)
+    if not is_majority(others, case.voters) or len(starts) < len(others):
+        return False
+    first_us, all_us = min(it.at_us for it in starts), max(it.at_us for it in starts)
+    has_worked = history.last_with_leader(node, first_us) and not history.first("started", node, first_us, last_us)
+    have_a_leader = any(it.node in others and it.peer in others for it in history.all("follows", start_us=all_us))
+    refused = {it.peer for it in signs if it.node in others and it.at_us > all_us + REPORT_DELAY}
+    return bool(has_worked) and have_a_leader and node in refused and not refused & others
+
+
+def _last_starts(history: ClusterHistory, nodes: Iterable[str], end_us: int) -> list[Sign]:
+    """Return the last start of each of these nodes until this time, if the files show it."""
+    return [it for node in nodes if (it := history.last("started", node, end_us=end_us))]
 
 
 def add_certificate_owner(case: Case) -> None:

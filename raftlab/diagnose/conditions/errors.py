@@ -6,6 +6,7 @@ import re
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import count_moments
+from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import SLACK
 
 
@@ -19,9 +20,15 @@ def add_end_of_alarm(case: Case) -> None:
         if removed := case.marks.get("removed"):  # Show how soon the alarm returns.
             case.mark("last", history.first(case.first.name, removed.node, removed.at_us + 1))
         else:
-            case.mark("start_in_alarm", history.last("started", start_us=case.start_us))
+            case.mark("start_in_alarm", history.last("started", start_us=case.start_us) or _earlier_restart(case))
             case.mark("defragmented", history.last("defragmented", start_us=case.start_us))
     case.end_us = case.marks["back"].at_us if case.is_back else history.end_us
+
+
+def _earlier_restart(case: Case) -> Sign | None:
+    """Return the last restart before the case, if no line shows a node that raises the alarm. It can be older."""
+    start = case.history.last("started", end_us=case.start_us)
+    return None if not start or start.has_no_data or any(it.logged.owner for it in case.signs) else start
 
 
 def add_full_database(case: Case) -> None:

@@ -9,7 +9,8 @@ from raftlab.core.model import is_etcd_id
 from raftlab.core.quorum import majority
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import changes_before, is_added
-from raftlab.diagnose.history import ANY_NODE, is_majority
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
+from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import MOMENT, RECENT_CHANGE, REPORT_DELAY, SECOND, SLACK, START_TIME
 
 _CHANGE_TO_STEP_DOWN: Final = 30 * SECOND
@@ -195,9 +196,16 @@ def no_file_shows_the_removal(case: Case) -> bool:
     lists = (history.voters(it, case.end_us + REPORT_DELAY) for it in history.files)
     # A script can add the node again within a second. So the lists at the time of the removal count, too.
     during = history.all("voters", ANY_NODE, case.start_us - REPORT_DELAY, case.end_us + MOMENT)
-    news = (it.members for it in during if not history.first("started", it.node, it.at_us - START_TIME, it.at_us))
+    news = (it.members for it in during if not _can_be_old_list(history, it))
     is_listed = all(case.node in voters for voters in (*lists, *news) if voters)
     return is_listed and not history.first("forced-new-cluster", end_us=case.end_us)
+
+
+def _can_be_old_list(history: ClusterHistory, sign: Sign) -> bool:
+    """Return whether the node has just started. It logs all old lists of voters, until soon after it finds a leader."""
+    start = history.last("started", sign.node, sign.at_us - START_TIME, sign.at_us)
+    role = history.last_with_leader(sign.node, sign.at_us - SLACK)
+    return start is not None and (role is None or role.at_us < start.at_us)
 
 
 def add_doubt_about_the_removal(case: Case) -> None:

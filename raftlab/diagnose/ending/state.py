@@ -156,6 +156,7 @@ class _MixUp(Struct, frozen=True):
     """The nodes whose IDs are mixed up. If a process has another node's ID, both can seem to be one node."""
 
     nodes: frozenset[str] = frozenset()
+    owners: frozenset[str] = frozenset()  # Another process uses the ID of each of these nodes.
     shares_lines: bool = False  # The lines of such a process appear under the name of the ID's owner.
     has_several_ids: bool = False  # Several nodes log that they have an unexpected ID, as after a swap of their data.
 
@@ -164,7 +165,7 @@ class _MixUp(Struct, frozen=True):
 
         With several wrong IDs, this is so even if the leader's ID is right: we can't count its followers by name.
         """
-        return leader in self.nodes or (self.shares_lines and self.has_several_ids)
+        return leader in self.nodes | self.owners or (self.shares_lines and self.has_several_ids)
 
 
 def _mix_up(history: ClusterHistory, nodes: list[str]) -> _MixUp:
@@ -177,7 +178,8 @@ def _mix_up(history: ClusterHistory, nodes: list[str]) -> _MixUp:
     if reconnections(history, mixed_up):
         return _MixUp()
     shares_lines = any(it.node == it.logged.owner for it in wrong_ids)
-    return _MixUp(mixed_up, shares_lines, has_several_ids=len(writers) > 1)
+    owners = frozenset(filter(None, map(history.id_owner, history.not_down_at_the_end(nodes))))
+    return _MixUp(mixed_up, owners, shares_lines, has_several_ids=len(writers) > 1)
 
 
 def _down_nodes(history: ClusterHistory, nodes: list[str], mix_up: _MixUp) -> list[str]:

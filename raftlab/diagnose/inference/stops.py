@@ -154,7 +154,9 @@ def _down_after_signal(history: ClusterHistory, signal: Sign) -> Sign | None:
     After such a slow shutdown, the period has the mark "signal", and `start_us` is the time of the signal.
     Return None if nothing shows an end, and the node's port is still in use: then the shutdown still goes on.
     """
-    node, ended = signal.node, history.first("ended", signal.node, signal.at_us)
+    node = signal.node
+    ends = (history.first(it, node, signal.at_us) for it in ("ended", "started"))  # A new ID has no "ended" before it.
+    ended = min(filter(None, ends), key=lambda it: it.at_us, default=None)
     period = signal.at_us, ended.at_us if ended else EVER
     own = (it for it in history.all("line", node, *period) if _CLOSES_CONNECTION.search(it.logged.text))
     proofs = next(own, None), history.first_about("connection-broke", node, signal.at_us - MOMENT, period[1])

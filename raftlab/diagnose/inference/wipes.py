@@ -10,7 +10,7 @@ from raftlab.diagnose.windows import START_TIME
 
 def wipes(signs: list[Sign]) -> list[Sign]:
     """Return a "wiped" event for each start without data, but only if the node has run before."""
-    had_data, ran, found = set(), set(), []
+    had_data, ran, found = set(), _voters_of_older_data(signs), []
     for sign in signs:
         if sign.name in ("follows", "leads"):
             had_data.add(sign.node)
@@ -19,6 +19,26 @@ def wipes(signs: list[Sign]) -> list[Sign]:
         elif sign.name == "started" and sign.has_no_data and sign.node in had_data | ran:
             found.append(replace(sign, name="wiped", term=None, had_data=sign.node in had_data))
     return found
+
+
+def _voters_of_older_data(signs: list[Sign]) -> set[str]:
+    """Return the nodes that begin an empty cluster, if one of its first voters joins later with older data.
+
+    No node has connected to this voter before. So its data is from a cluster that ran before the files begin.
+    """
+    starts = {it.node: it for it in reversed(signs) if it.name == "started"}
+    win = next((it for it in signs if it.name == "leads"), None)
+    empty = {node for node, it in starts.items() if win and it.has_no_data and it.position < win.position}
+    if not win or win.node not in empty or any(it.name == "wrong-id" for it in signs):
+        return set()
+    voters = [it.voters for it in signs if it.name == "voters" and it.node == win.node and it.position < win.position]
+    for start in (it for it in starts.values() if voters and it.node in voters[-1] and it.position > win.position):
+        own = (it for it in signs if start.node in (it.node, it.peer) and it.name in ("connected", "follows"))
+        news = {it.name: it for it in reversed([*own])}
+        is_first_contact = "follows" in news and all(it.position > start.position for it in news.values())
+        if is_first_contact and news["follows"].peer in empty and (start.term or 0) > 1 and not start.restored:
+            return empty
+    return set()
 
 
 def wipes_with_new_id(signs: list[Sign]) -> list[Sign]:

@@ -80,7 +80,6 @@ Purpose = Literal[
     "remove-new-voter",  # The command removes an added voter that has never answered.
     "prepare-rebuild",  # The action says when to rebuild the cluster. The actions of "rebuild" follow it.
     "prepare-restore",  # The action stops all nodes. The restore then uses their databases as they are.
-    "choose-file",  # The user compares the databases and the backups, to find the file for a restore.
     "new-cluster",  # The command makes a new cluster from one node's data, or from a snapshot.
     "repeat-writes",  # After a restore, the user repeats the writes that only the old WALs have.
     "compare-hashes",  # After a restore, the user checks that all nodes have the same data.

@@ -325,29 +325,21 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl endpoint hashkv --cluster
       risk: "Risk: after a restore, a new database lacks the restored keys. A leader can send this database to another node, and overwrite the last database with these keys. Also, a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
       reason: "At the next start, etcd makes a new database if the WAL still has all entries. For a node that is down, the command prints an error. This error doesn't count as a failed check."
-    - text: "If you rebuild the cluster, check whether any node has data left. The next step has two versions, a and b. Follow only one of them."
-    - text: "From a node's data: if a node has `.wal` files, start it alone, and stop it after 10 s. Do this for all such nodes, one at a time."
+    - text: "If you rebuild the cluster, bring each node's database up to date. For this, start one node at a time, and stop it after 10 s."
       wipes: true
       reason: |-
-        Use the node's old data and usual flags. Don't force a new cluster. This start updates the database from the WAL.
+        Use the node's old data and usual flags. Don't force a new cluster.
         Don't start a node without `.wal` files: it can look healthy, but lack entries.
-        Then run `etcdutl snapshot status member/snap/db -w table` in each data directory.
-        If this gives an error or revision 0, the WAL can still have the newest keys. Move this node's `member/snap` away, unless you have already done so. Then run this node alone for 10 s once more. If there is still no revision, don't use this database.
+        If the next step shows no keys for a node, move its `member/snap` away, unless you have already done so. Then run this node alone once more.
       risk: "{?was_restored}Risk: the files show a restore, so a new database from a WAL can lack the restored keys. Don't start the nodes together, because a leader's new database can overwrite these keys."
-    - text: "From a backup: if no node has data left, choose your newest backup."
-      is_fallback: true
-      wipes: true
-      skips_through: choose-file
-    - &choose-file  # Every rebuild chooses its file with this rule. The nodes must be down: etcd locks its database.
+    - &choose-file  # Every rebuild chooses its file with this step. The nodes must be down, or their files can change.
       - &compare-files
-        text: "{?!two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. A file can lack old keys. To test the files, choose an old key that no client has changed. If the cluster was ever restored, choose a key from before that restore. Among the files that have this key, choose the one with the highest revision."
-        purpose: choose-file
-        command: etcdutl snapshot status DB -w table
-        risk: "Risk: if the cluster was ever restored, even the file with the highest revision can lack old keys. So test each file."
-        reason: "Run this command for each file. If a file lacks your key, `grep -cF YOUR_KEY DB` prints 0. Other text can match too, so try several long keys. After `del` and `compact`, the table can show a revision that is too low. So prefer the database of a node that was in the majority until the last writes. This database must also have your key."
+        text: "{?!two_versions}For a rebuild, choose the file with the newest data. This command finds it."
+        command: raftlab etcd databases DIR_OR_BACKUP...
+        reason: "For DIR_OR_BACKUP, name each node's data directory, each copy of a data directory, and each backup. They must all be on one computer."
       - <<: *compare-files
-        text: "{?two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Perhaps there are several versions of the data, for example from before and after a restore. If so, choose one version, and compare only its files. If you also need other versions, a later step adds the missing keys. A file can lack old keys. To test the files, choose an old key that no client has changed. If the cluster was ever restored, choose a key from before that restore. Among the files that have this key, the highest revision is usually the best choice."
-        risk: "Risk: a file with a higher revision can lack the keys of the other version, or of an earlier restore. If a node has followed a leader of the other version, its database can mix both versions. Choose such a database only if no other file has your keys. Keep all files."
+        text: "{?two_versions}For a rebuild, choose the file with the data that you need most. This command shows what each file lacks. If you also need keys from other files, a later step adds them."
+        risk: "Risk: if a node has followed the leader of another cluster, its database can mix the data of both clusters. Choose such a database only if no other file has your keys. Keep all files."
     - &restore-chosen
       - text: "If you have chosen a file, restore each node from it. DB is this file. For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage."
         wipes: true
@@ -358,30 +350,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             --initial-advertise-peer-urls PEER_URL
         risk: "Risk: you lose all changes that are not in DB, even confirmed ones. Keep the copies."
         reason: "A node's database can lack the last confirmed writes. Each restored node becomes a voter, even if it was a learner. The new cluster can have fewer nodes: leave the others out of ALL, and keep them stopped. For Kubernetes, add `--bump-revision 1000000000 --mark-compacted`, if your `etcdutl` has these flags. If an earlier restore used `--bump-revision N`, add 1000000000 to N, and use the sum for this flag."
-      - text: "{?two_versions}Do you also need keys from another file, such as a snapshot that you have saved? Then restore that file as a separate cluster with one node. Start this node, and save its keys in `keys.json`."
-        wipes: true
-        command: &save-keys etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
-        reason: Run `etcdutl snapshot restore DB --data-dir separate`. DB is that file. For `member/snap/db`, add `--skip-hash-check`. Then start one etcd with `--data-dir separate` and its own ports. Stop this etcd when you have saved the keys. For each further file, repeat this step and the next one in a new folder.
-      - &put-keys  # The transaction protects each existing key, even if `get` fails. `hex` protects binary data.
-        text: "{?two_versions}If you have saved keys in `keys.json`, add those that the repaired cluster lacks. This script never overwrites or deletes a key."
+      - &put-keys
+        text: "{?two_versions}If you also need keys from other files, copy these keys to the repaired cluster. Do this for one file at a time."
         wipes: true
         command: |-
-          pairs() { jq -r '.kvs[]? | .key + " " + .value' | sort; }
-          hex() { echo "$1" | base64 -d | od -An -v -tx1 | tr -dc 0-9a-f | sed 's/../\\x&/g'; }
-          etcdctl --endpoints=CLIENT_URL get "" --prefix -w json | pairs > cluster.txt
-          pairs < keys.json | comm -23 - cluster.txt | while read -r key value; do
-            k=$(hex "$key") v=$(hex "$value")
-            result=$(printf 'create("%s") = "0"\n\nput -- "%s" "%s"\n\n\n' "$k" "$k" "$v" |
-              etcdctl --endpoints=CLIENT_URL txn -w json |
-              jq -r 'if .succeeded then "added" else "skipped" end' | grep . || echo error)
-            printf '%s: %s\n' "$result" "$(echo "$key" | base64 -d)"
-          done | tee -a merge.txt
-        risk: "Risk: the script also brings back keys that clients have deleted. So read each line with `added`, and delete the keys that you don't want. Added keys have no leases."
-        reason: >-
-          CLIENT_URL must belong to the repaired cluster. `merge.txt` keeps the output.
-          A `skipped` key keeps the cluster's value, but its saved value can be newer.
-          Only your clients' own records show which value is right. To read the saved value, run
-          `jq -r --arg k SKIPPED_KEY '.kvs[] | select(.key == ($k | @base64)) | .value // ""' keys.json | base64 -d`.
+          etcdctl --endpoints=CLIENT_URL snapshot save now.db
+          raftlab etcd keys OTHER_DATA --not-in now.db > keys.sh
+        risk: "Risk: `keys.sh` can bring back keys that clients have deleted. So read it, and delete the lines that you don't want."
+        reason: "Here, CLIENT_URL must belong to the repaired cluster. OTHER_DATA is a backup, a snapshot or an old data directory. To add the keys, run `ETCDCTL_ENDPOINTS=CLIENT_URL bash -e keys.sh`. From the snapshot until then, clients must not write."
       - &repeat-writes  # These writes can be newer than the copied keys, so they come later.
         - &newer-writes
           text: "{?!two_versions}If you have restored the cluster and still have an old WAL, list the writes that the restored file can lack. Read the commands, and run them in their order."
@@ -445,7 +421,6 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "{?high_revision}Keep all nodes stopped. The next steps rebuild the cluster."
       wipes: true
       purpose: prepare-restore
-      reason: &find-old-key Check whether a copy has the old keys. Go to the copied directory, and run `grep -cF OLD_KEY member/snap/db`. OLD_KEY is one of the last keys that clients created before the trouble. If the result is above 0, you can probably restore this key. If it is 0, look for the key in the WAL with `raftlab etcd writes . --last 100000 | grep -F OLD_KEY`.
     - <<: *keep-all-stopped
       text: "{?!high_revision}If you haven't got a working cluster with your old keys, stop the nodes that you have started. The next steps rebuild the cluster."
     - &restore [*choose-file, *restore-chosen]
@@ -463,7 +438,6 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         purpose: prepare-restore
         command: cp -a DATA_DIR BACKUP_DIR
       text: "Raft can't merge the versions of the data, so rebuild the cluster. First stop all nodes and clients, and copy each node's data directory. If a node's `--data-dir` or disk has changed, also copy its earlier directory. That directory can have the newest database."
-      reason: *find-old-key
     - *restore
   kept-database:
     - {text: "Stop the clients, and copy each node's data directory.", command: cp -a DATA_DIR BACKUP_DIR}
@@ -489,10 +463,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *test-hashes
       reason: If a node has lost only its WAL, it keeps its database, and can skip new entries. If the hashes stay different, keep the clients stopped, and copy each data directory. Then compare the keys of all nodes, and restore each node from the most complete database.
     - &compare-keys
-      text: Before you delete any old data, compare its keys and values with those of the cluster. If the cluster lacks a key, write it again with `etcdctl put`.
-      wipes: true
-      command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
-      reason: To read a copy, run `etcdutl snapshot restore member/snap/db --skip-hash-check --data-dir separate` in its directory. Then start one etcd with `--data-dir separate` and its own ports. `keys.json` has the keys and values in Base64. Use another file name for the cluster's keys.
+      <<: *put-keys
+      text: Before you delete any old data, check whether it has keys that the cluster lacks.
   rebuilt:
     - text: Somebody has restored all voters from a snapshot. Check that the cluster has the old keys.
       command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
@@ -882,7 +854,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Choose the cluster whose data you need. Stop the clients. Stop each node outside this cluster, and keep a copy of its data.
       risk: &other-keys "Risk: you lose the keys that the chosen cluster doesn't have, even confirmed ones, unless you copy them."
       wipes: true
-    - text: If the chosen cluster has a leader, remove all stopped nodes that are in its member list. Then add the stopped nodes one by one. If their old keys belong in this cluster, continue with the steps about `keys.json`. Then also do the step about the old WAL.
+    - text: If the chosen cluster has a leader, remove all stopped nodes that are in its member list. Then add the stopped nodes one by one. If their old keys belong in this cluster, continue with the step about `keys.sh`. Then also do the step about the old WAL.
       wipes: true
       purpose: add-node
       command: *remove-and-add
@@ -915,12 +887,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *choose-cluster
       text: "{?only_one}{?!old_side}{?!empty}{?old_needs_node}Choose {node}'s cluster, and give up the old one. Without {node}, the old cluster can't get a majority."
     - &save-other-keys
-      text: "{?only_one}{?!old_side}{?!empty}Save the keys of the cluster that you give up. If it doesn't answer, don't start its nodes. Read a copy of its newest data directory instead."
+      text: "{?only_one}{?!old_side}{?!empty}Save a snapshot of the cluster that you give up. If it doesn't answer, don't start its nodes. Copy their data directories instead."
       wipes: true
-      command: *save-keys
-      reason: To read a copy, run `etcdutl snapshot restore member/snap/db --skip-hash-check --data-dir separate` in its directory. Then start one etcd with `--data-dir separate` and its own ports.
+      purpose: save-snapshot
+      command: etcdctl --endpoints=CLIENT_URL snapshot save FILE
+      reason: *new-file
     - &restore-forced
-      text: "{?only_one}{?!old_side}{?!empty}If you choose {node}'s cluster, make sure that {node} runs and still has your keys. Save one snapshot of {node} with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
+      text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}If you choose {node}'s cluster, make sure that {node} runs and still has your keys. Save one snapshot of {node} with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
       wipes: true
       purpose: new-cluster
       command: |-
@@ -937,8 +910,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       removes_node: true
       command: *add-again
       reason: &join-old-cluster "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
+    - <<: *restore-forced
+      text: "{?only_one}{?!old_side}{?!empty}{?old_needs_node}Make sure that {node} runs and still has your keys. Save one snapshot of {node} with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
     - <<: *put-keys
-      text: "{?only_one}{?!old_side}{?!empty}Copy the missing keys from `keys.json` to the repaired cluster. This script never overwrites or deletes a key."
+      text: "{?only_one}{?!old_side}{?!empty}Copy the missing keys from the cluster that you have given up to the repaired cluster."
     - text: "{?only_one}{?!old_side}Don't rebuild the cluster from {node}: it started without data at {empty.time}. If {node} is running, stop it. If the other nodes are down, start them with their data."
       reason: "If {node}'s earlier data still exists, keep a copy of it. Perhaps it has changes that the other nodes don't have."
     - text: "{?only_one}{?!old_side}{?empty}When the other nodes have a leader, remove {node} from their cluster. Then add {node} again. Don't use `--force-new-cluster` when you start {node}."
@@ -953,12 +928,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`."
       risk: "Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
     - <<: *save-other-keys
-      text: "{?!only_one}Choose the cluster whose data you want to keep. Save the keys of the other clusters. Use a new folder for each `keys.json`. If a cluster doesn't answer, read a copy of its newest data directory."
+      text: "{?!only_one}Choose the cluster whose data you want to keep. Save a snapshot of each other cluster. If a cluster doesn't answer, copy its data directories instead."
     - <<: *restore-forced
       text: "{?!only_one}Save one snapshot of the chosen cluster with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot."
       risk: *other-keys
     - <<: *put-keys
-      text: "{?!only_one}Copy the missing keys from each `keys.json` to the repaired cluster. This script never overwrites or deletes a key."
+      text: "{?!only_one}Copy the missing keys from the other clusters to the repaired cluster. Do this for one cluster at a time."
     - <<: *last-writes
       text: "{?!was_alone}`--force-new-cluster` can drop confirmed writes. The steps above don't always bring them back. So list the last writes in the old WAL of every node. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
     - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later."
@@ -975,6 +950,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       starts: [voters]
     - text: If the errors continue, restart the nodes one by one. Wait until each node is healthy before you restart the next node.
       stops: [voters]
+  old-ca:
+    - text: "Check which CA has signed the certificate of each node."
+      command: openssl x509 -noout -dates -issuer -in PEER.crt
+    - text: "Give {nodes} the CA file that {others} use. Also give <nodes:it|each of them> a certificate from this CA, with its key. Then restart only {nodes}."
+      stops: [nodes]
+      reason: "The flags are `--peer-trusted-ca-file`, `--peer-cert-file` and `--peer-key-file`. Don't restart {others} now: the majority needs them."
   trusts-nobody: &certificates
     - text: Check the certificate, the CA file and the clock of every node.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
@@ -1301,15 +1282,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       purpose: new-cluster
       command: *restore-file
       risk: "Risk: nobody can read or write until a majority of the restored nodes runs."
-    - text: If no node has the old keys, find the backup that you used for the last restore. Restore it as a separate cluster with one node. Start this node, and save its keys in `keys.json`.
-      wipes: true
-      command: *save-keys
-      reason: Run `etcdutl snapshot restore DB --data-dir separate`. DB is that backup. Then start one etcd with `--data-dir separate` and its own ports. Stop this etcd when you have saved the keys. If you have a newer backup that has the old keys, use that one. An old copy of `member/snap/db` with these keys also works, with `--skip-hash-check`.
     - <<: *put-keys
-      text: "If you have saved keys in `keys.json`, add those that your real cluster lacks. This script never overwrites or deletes a key."
+      text: If no node has the old keys, copy them from a backup. Use your newest backup that has them, such as the backup of the last restore.
     - text: If you have added keys, list the writes since the restore. If the last write of an added key is a `del`, delete this key again. Also check the keys of each transaction.
       command: raftlab etcd writes DATA_DIR --last 100000
-      reason: The new database lacked the old keys, and had other revisions. So perhaps a transaction's condition gave the wrong result. Ignore the transactions of the previous step, at the end of the list.
+      reason: The new database lacked the old keys, and had other revisions. So perhaps a transaction's condition gave the wrong result. Ignore the writes of the previous step, at the end of the list.
     - text: After the repair, check that all nodes have the same hash and your old keys. Then start the clients, and restart all programs that watch keys.
       command: etcdctl endpoint hashkv --cluster
   restored:

@@ -526,6 +526,18 @@ plain-http:
   headline: "{node} used plain HTTP, but {others} expected TLS."
   together: "{nodes} listened without TLS, but other nodes connected to them with TLS."
   steps: {first: "{first} connects to {node} with TLS, and gets an answer without TLS.", start: *restarts, stop: *stops}
+old-ca:
+  traits: [refused-tls, refused-node, explained]
+  includes: no-majority
+  until: works-again
+  sign: tls-rejected
+  about: cluster
+  when: [find_nodes_with_the_old_ca]
+  headline: "{nodes} <nodes:was|were> cut off, probably because only {others} got a new CA."
+  effect: "{others} restarted, but {nodes} didn't. Since then, each side refuses the certificates of the other side."
+  steps:
+    first: "{first} refuses {first.peer}'s certificate: `{first.error}`."
+    refusal: "{refusal} refuses {refusal.peer}'s certificate: `{refusal.error}`."
 trusts-nobody:
   only_restart: start
   traits: [refused-tls, refused-node]
@@ -536,6 +548,7 @@ trusts-nobody:
   about: odd-one
   when: [is_the_writer]
   add: [add_time_since_restart]
+  unless: [old-ca]
   headline: "{node} refused the certificates of {others}."
   together: "{nodes} refused the certificates of other nodes: `{error}`."
   effect: "The files show this at {first.time}. Perhaps the cause is {node}'s own CA file or its clock."
@@ -546,7 +559,7 @@ tls-rejected:
   until: works-again
   about: odd-one
   each: error
-  unless: [trusts-nobody]
+  unless: [old-ca, trusts-nobody]
   headline: "{others} refused {node}'s certificate: `{error}`."
   together:
     - "Two groups of nodes refused each other's certificates: `{error}`. One group was {side}, and the other was {other_side}."
@@ -608,7 +621,7 @@ own-certificate:
   includes: no-majority
   until: works-again
   symptom: true
-  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, no-shared-cipher, no-shared-version]
+  unless: [certificate-expired, certificate-early, old-ca, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, no-shared-cipher, no-shared-version]
   headline: "{others} refused TLS connections from {node}."
   together: "{nodes} tried to open TLS connections, but the receiving nodes refused them."
   effect: "The files show this at {time}. Look for the reason in the log file of {peer}."
@@ -1767,7 +1780,7 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
   traits: [refuses-clients]
   about: cluster
   each: address
-  unless: &tls-causes [no-shared-cipher, no-shared-version, certificate-reload, tls-internal, certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, plain-http, expects-tls]
+  unless: &tls-causes [old-ca, no-shared-cipher, no-shared-version, certificate-reload, tls-internal, certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, plain-http, expects-tls]
   add: [add_refusing_client]
   headline:
     - "{?refusal}A certificate expired on {date}. It is probably in {first}'s own `--cert-file`."

@@ -1,4 +1,4 @@
-"""Find out which entries an etcd database or a backup already has.
+"""Find out which entries and keys an etcd database or a backup already has.
 
 The file is a bbolt database: a tree of pages. Its top level has buckets, and each bucket is another tree.
 """
@@ -8,6 +8,7 @@ from __future__ import annotations
 import hashlib
 import struct
 from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import BinaryIO, Final, NamedTuple
 
@@ -28,6 +29,9 @@ _LEAF: Final = struct.Struct("<4xIII")
 """An element of a leaf page has the distance to its key, and the lengths of its key and its value."""
 _BUCKET: Final = struct.Struct("<Q8x")
 """A bucket begins with the number of its root page."""
+_REVISION: Final = struct.Struct(">Q")
+_PLACE_BYTES: Final = 17
+"""etcd stores each change under this many bytes, which begin with its revision. A deletion has one more byte."""
 _HASH_BYTES: Final = 32
 _MOST_BYTES: Final = 64 << 20
 """With this limit, a damaged length can't fill the memory."""
@@ -53,25 +57,103 @@ class Database(NamedTuple):
     checks_rights: bool = False
 
 
+class Version(NamedTuple):
+    """A key has got a value at this revision."""
+
+    revision: int
+    value_hash: int
+
+
+class Change(NamedTuple):
+    """A key gets a value at this revision. If `value` is None, a client deletes the key."""
+
+    revision: int
+    key: bytes
+    value: bytes | None
+    has_lease: bool
+
+    @property
+    def version(self) -> Version | None:
+        """Return what this change leaves behind. Only the hash is kept, because a database can have gigabytes."""
+        return None if self.value is None else Version(self.revision, hash(self.value))
+
+
+class Keys(NamedTuple):
+    """The keys of a database.
+
+    Attributes:
+        revision: This is the revision of the last change or of the last `compact`. It is 0 if there never was a key.
+        compacted: The database can lack changes up to this revision, because of `compact`.
+        current: Each key that still exists has its last version.
+        history: This set has each version that the database still stores.
+    """
+
+    revision: int
+    compacted: int
+    current: dict[bytes, Version]
+    history: set[tuple[bytes, Version]]
+
+
+def database_in(path: Path) -> Path:
+    """Return the database of a data directory. Return any other path unchanged."""
+    return path / "member/snap/db" if path.is_dir() else path
+
+
 def read_database(path: Path) -> Database:
     """Read a backup, or a node's `member/snap/db`."""
+    with _opened(path) as pages:
+        buckets = dict(pages.items(pages.root))
+        # etcd 3.4 saves no index before the first put.
+        index = dict(pages.bucket(buckets[b"meta"])).get(b"consistent_index", struct.pack(">Q", 1))
+        nodes = {int(key, 16): facts for key, facts in pages.bucket(buckets[b"members"])}
+        voters = {it for it, facts in nodes.items() if b'"isLearner":true' not in facts}
+        alarm_keys = [message(key) for key, _ in pages.bucket(buckets[b"alarm"])] if b"alarm" in buckets else []
+        alarms = {(integer(it, 1), integer(it, 2)) for it in alarm_keys}
+        change = message(next((data for _, data in pages.bucket(buckets[b"key"])), b""))
+        newest = octets(change, 1), octets(change, 5)
+        checks_rights = b"auth" in buckets and (b"authEnabled", b"\1") in pages.bucket(buckets[b"auth"])
+        return Database(struct.unpack(">Q", index)[0], set(nodes), voters, alarms, newest, checks_rights)
+
+
+def read_keys(path: Path) -> Keys:
+    """Read all keys of a backup, or of a node's `member/snap/db`."""
+    with _opened(path) as pages:
+        facts = dict(pages.bucket(dict(pages.items(pages.root))[b"meta"]))
+        (compacted,) = _REVISION.unpack_from(facts.get(b"scheduledCompactRev", bytes(8)))
+        last: dict[bytes, Version | None] = {}
+        revision, history = compacted, set()
+        for change in _changes(pages):
+            revision = max(revision, change.revision)
+            last.setdefault(change.key, change.version)
+            if change.version:
+                history.add((change.key, change.version))
+        return Keys(revision, compacted, {key: it for key, it in last.items() if it}, history)
+
+
+def read_changes(path: Path, versions: dict[bytes, Version]) -> list[Change]:
+    """Return the changes that have made these versions of keys, the oldest one first."""
+    with _opened(path) as pages:
+        return [it for it in _changes(pages) if it.version and it.version == versions.get(it.key)][::-1]
+
+
+def _changes(pages: _Pages) -> Iterator[Change]:
+    """Yield the changes of keys, the newest one first."""
+    for place, data in pages.bucket(dict(pages.items(pages.root))[b"key"]):
+        fields, (revision,) = message(data), _REVISION.unpack_from(place)
+        key, value = octets(fields, 1), octets(fields, 5)
+        is_put = key and not place[_PLACE_BYTES:]  # `--bump-revision` stores a change without a key.
+        yield Change(revision, key, value if is_put else None, has_lease=bool(integer(fields, 6)))
+
+
+@contextmanager
+def _opened(path: Path) -> Iterator[_Pages]:
+    """Yield the pages of a database. Turn each error in its content into a RaftlabError."""
     if path.exists() and not path.is_file():
         raise RaftlabError(tr("{file} is not a normal file. Name a backup, or a node's `member/snap/db`", file=path))
     with path.open("rb") as file:
         try:
             _check_hash(file, path.stat().st_size)
-            pages = _Pages(file)
-            buckets = dict(pages.items(pages.root))
-            # etcd 3.4 saves no index before the first put.
-            index = dict(pages.bucket(buckets[b"meta"])).get(b"consistent_index", struct.pack(">Q", 1))
-            nodes = {int(key, 16): facts for key, facts in pages.bucket(buckets[b"members"])}
-            voters = {it for it, facts in nodes.items() if b'"isLearner":true' not in facts}
-            alarm_keys = [message(key) for key, _ in pages.bucket(buckets[b"alarm"])] if b"alarm" in buckets else []
-            alarms = {(integer(it, 1), integer(it, 2)) for it in alarm_keys}
-            change = message(next((data for _, data in pages.bucket(buckets[b"key"])), b""))
-            newest = octets(change, 1), octets(change, 5)
-            checks_rights = b"auth" in buckets and (b"authEnabled", b"\1") in pages.bucket(buckets[b"auth"])
-            return Database(struct.unpack(">Q", index)[0], set(nodes), voters, alarms, newest, checks_rights)
+            yield _Pages(file)
         except KeyError, ValueError, OSError, OverflowError, RecursionError, struct.error:
             text = tr("{file} is not an etcd database, or it is damaged. Name a backup, or a node's `member/snap/db`")
             raise RaftlabError(text.format(file=path)) from None

@@ -326,12 +326,8 @@ def _readable_request(entry: Fields) -> Fields:
 def _commands(request: Fields) -> Iterator[str]:
     """Yield the commands for a request. In a transaction, a line with the branch comes before each command."""
     for put in messages(request, _PUT):
-        key, value = _word(octets(put, 1)), octets(put, 2)
-        if key and not integer(put, _KEEPS_VALUE):
-            if _is_plain(value) and len(value) <= _LONGEST_ARGUMENT:
-                yield f"etcdctl put -- {key} {shlex.quote(value.decode())}"  # not translated
-            else:
-                yield f"echo {b64encode(value).decode()} | base64 -d | etcdctl put -- {key}"  # not translated
+        if not integer(put, _KEEPS_VALUE) and (command := put_command(octets(put, 1), octets(put, 2))):
+            yield command
     for delete in messages(request, _DELETE):
         first, end = octets(delete, 1), octets(delete, 2)
         keys = [_word(it) for it in (first, end) if it]
@@ -353,6 +349,15 @@ def _commands(request: Fields) -> Iterator[str]:
                     lease = "  # " + tr("with a lease") if any(map(_has_lease, messages(inner, _PUT))) else ""
                     yield f"{branch}:"
                     yield from (f"{it}{lease}" for it in [*_commands(inner)] or [_NO_COMMAND])
+
+
+def put_command(key: bytes, value: bytes) -> str:
+    """Return the command for bash that gives a key this value. Return "" if no command can name the key."""
+    if not (word := _word(key)):
+        return ""
+    if _is_plain(value) and len(value) <= _LONGEST_ARGUMENT:
+        return f"etcdctl put -- {word} {shlex.quote(value.decode())}"  # not translated
+    return f"echo {b64encode(value).decode()} | base64 -d | etcdctl put -- {word}"  # not translated
 
 
 def _has_lease(put: Fields) -> bool:

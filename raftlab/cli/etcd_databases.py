@@ -1,0 +1,121 @@
+"""`raftlab etcd databases` compares files before a restore. `raftlab etcd keys` finds the missing keys after it."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Final
+
+import click
+
+from raftlab.cli.help import examples
+from raftlab.cli.output import say, say_note, table
+from raftlab.core.errors import RaftlabError
+from raftlab.language import listed, tr, tr_count
+lazy from raftlab.importers.etcd.database import Change, Keys, database_in, read_changes, read_keys
+lazy from raftlab.importers.etcd.database_gaps import Gap, gaps_of, newest, unknown_values
+lazy from raftlab.importers.etcd.wal.requests import shown as printable
+lazy from raftlab.importers.etcd.wal.writes import put_command
+
+_EXAMPLES: Final = 3
+"""A sentence names at most this many keys."""
+
+
+@click.command("databases", epilog=examples("raftlab etcd databases old1 old2 old3 backup.db"))
+@click.argument("paths", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="FILE...")
+def compare_databases(paths: tuple[Path, ...]) -> None:
+    """Find the newest database or backup, for a restore.
+
+    FILE is a backup, a node's `member/snap/db`, or a node's data directory. Stop a node before you read its data.
+
+    raftlab compares the keys and their values, and changes no file. It doesn't compare users, roles or leases. A node's
+    WAL can have newer writes than its database. `raftlab etcd writes` lists them.
+    """
+    databases, rows = {}, [[tr("file"), tr("revision"), tr("keys")]]
+    for file in dict.fromkeys(map(database_in, paths)):
+        try:
+            databases[file] = keys = read_keys(file)
+            rows.append([f"{file}", f"{keys.revision}", f"{len(keys.current)}"])
+        except FileNotFoundError:
+            rows.append([f"{file}", tr("missing"), ""])
+        except RaftlabError:
+            rows.append([f"{file}", tr("damaged"), ""])
+    say(*table(rows), "")
+    if not any(it.revision for it in databases.values()):
+        raise RaftlabError(tr("raftlab found no keys in these files. Add a backup, or the data of another node"))
+    say(*_verdict(databases))
+    if len(databases) < len(rows) - 1:
+        say("", tr("raftlab couldn't compare the missing or damaged files. Their nodes can have newer data."))
+
+
+def _verdict(databases: dict[Path, Keys]) -> list[str]:
+    """Return the lines that name the newest file, or else say what each file lacks."""
+    file = newest(databases)
+    if not file:
+        advice = tr("Restore the file whose data you need most. Keep the other files: you can copy their keys later.")
+        return [tr("No file has all the data."), *(_gap_words(gaps_of(it, databases)) for it in databases), advice]
+    choice = tr("{file} seems to have the newest data.", file=file)
+    if not (gaps := gaps_of(file, databases)):
+        return [choice]
+    advice = tr("If clients have deleted such keys, that is normal. Otherwise compare again without {file}.", file=file)
+    return [choice, _gap_words(gaps), advice]
+
+
+def _gap_words(gaps: list[Gap]) -> str:
+    """Return a line about the most serious of these gaps."""
+    gap = max(gaps, key=lambda it: (not it.can_be_deleted, len(it.keys)))
+    keys = listed([f"`{printable(it)}`" for it in gap.keys[:_EXAMPLES]])
+    return "  " + tr_count(
+        "{file} lacks {count} value that {other} has. Its key is {keys}.",
+        "{file} lacks {count} values that {other} has. Their keys include {keys}.",
+        len(gap.keys),
+        file=gap.file,
+        other=gap.other,
+        keys=keys,
+    )
+
+
+@click.command("keys", epilog=examples("raftlab etcd keys old1 --not-in now.db > keys.sh"))
+@click.argument("other", type=click.Path(path_type=Path), metavar="FILE")
+@click.option(
+    "--not-in",
+    "now",
+    required=True,
+    type=click.Path(path_type=Path),
+    metavar="SNAPSHOT",
+    help=tr("A new snapshot of the cluster that will get the keys."),
+)
+def print_missing_keys(other: Path, now: Path) -> None:
+    """Print the keys that a cluster lacks as etcdctl commands.
+
+    FILE is a backup, a node's `member/snap/db`, or a node's data directory. Keep the clients stopped from the snapshot
+    until you have run the commands. Otherwise a command can overwrite a new value.
+
+    If the cluster has a key with another value, raftlab prints the command as a comment. It does the same for a key
+    with a lease. The list can include keys that clients have deleted. So read the commands before you run them.
+    """
+    own, other = read_keys(database_in(now)), database_in(other)
+    lines = [_key_lines(it, own) for it in read_changes(other, unknown_values(own, read_keys(other)))]
+    for each in lines:
+        say(*each)
+    comments = sum(len(it) > 1 for it in lines)
+    say_note(
+        tr(
+            "keys to add: {added}. Keys that need your decision: {comments}",
+            added=len(lines) - comments,
+            comments=comments,
+        )
+    )
+
+
+def _key_lines(change: Change, own: Keys) -> list[str]:
+    """Return the command that adds a key. If the command can do harm, return it as a comment below the reason."""
+    if not (command := put_command(change.key, change.value or b"")):
+        return ["# " + tr("No command can name this key, because it has a zero byte:"), f"# {printable(change.key)}"]
+    if change.key in own.current:
+        return [
+            "# " + tr("The cluster has another value for this key. To overwrite it, remove the next `#`."),
+            f"# {command}",
+        ]
+    if change.has_lease:
+        return ["# " + tr("This key had a lease. With this command, the key would never expire."), f"# {command}"]
+    return [command]
