@@ -107,7 +107,7 @@ class DemoScreen(Screen[None]):
 
     def __init__(self, name: str) -> None:
         super().__init__()
-        self._title, self.run = DEMOS[name].title, DemoRun(DEMOS[name])
+        self._demo, self.run = DEMOS[name], DemoRun(DEMOS[name])
         self._lines: list[Line] = []
 
     def compose(self) -> ComposeResult:
@@ -117,7 +117,7 @@ class DemoScreen(Screen[None]):
         yield KeyLine(id="keys")
 
     def on_mount(self) -> None:
-        self.query_one(TitleLine).show(self._title, right=tr("on real etcd"))
+        self.query_one(TitleLine).show(self._demo.title, right=tr("on real etcd"))
         self.set_interval(_REDRAW_S, self._show)
 
     def on_unmount(self) -> None:
@@ -130,7 +130,8 @@ class DemoScreen(Screen[None]):
         if run.is_over and not run.problem:
             self.app.pop_screen()
             return
-        nodes = [_node_line(*node) for node in run.nodes.items()] or [(Piece(tr("No node is running yet."), "muted"),)]
+        nodes = [_node_line(*node, with_commit=self._demo.shows_commit_index) for node in run.nodes.items()]
+        nodes = nodes or [(Piece(tr("No node is running yet."), "muted"),)]
         self.query_one("#real-nodes", Pane).show_lines([(), *nodes])
         lines = [line for step in run.steps for line in (*prose(step), ())]
         lines += prose(tr("Waiting for etcd ..."), "muted") if run.is_busy else prose(run.problem, "bad_text")
@@ -149,7 +150,7 @@ class DemoScreen(Screen[None]):
             self.query_one(ProsePane).scroll_lines(rows)
 
 
-def _node_line(name: str, status: dict[str, Any] | None) -> Line:
+def _node_line(name: str, status: dict[str, Any] | None, *, with_commit: bool) -> Line:
     """Return a node's line. `status` is the JSON from etcd. It is empty without an answer, and None after a crash."""
     label = Piece(f"{name:<5}", "ink", BOLD)
     if status is None:
@@ -159,4 +160,6 @@ def _node_line(name: str, status: dict[str, Any] | None) -> Line:
     state = status["raftState"]
     role = Piece(padded(_ROLES[state], _ROLE_WIDTH), "gold_text" if state == "StateLeader" else "ink")
     term = Piece(f" {tr('term {term}', term=status['term'])} ", term=status["term"])
+    if not with_commit:
+        return label, role, term
     return label, role, term, Piece("   "), Piece(tr("commit index {index:,}", index=status["commit"]), "muted")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from rich.cells import cell_len
 from textual.actions import parse
@@ -88,7 +88,7 @@ class _Key(NamedTuple):
 
     @property
     def width(self) -> int:
-        return cell_len(f"{self.name} {self.label}".rstrip())
+        return cell_len(f"{self.name} {self.label}")
 
 
 class KeyLine(Cells):
@@ -96,7 +96,7 @@ class KeyLine(Cells):
 
     With `is_tight`, the keys are closer together, and closer to the right edge.
     If the line has `short_labels` and some keys don't fit, it uses these labels and becomes tight.
-    If that isn't enough, it gives up its `savings`, one by one. But the first key always stays.
+    If that isn't enough, it leaves out the keys in `savings`, one by one. But the first key always stays.
     If the widget is two lines high, the keys that change the cluster get the upper line.
     """
 
@@ -105,7 +105,7 @@ class KeyLine(Cells):
         self.is_tight = is_tight
         self.is_shaded = True  # Below a shaded pane, the line needs the normal background.
         self.short_labels: dict[str, str] = {}
-        self.savings: tuple[tuple[str, Literal["key", "label"]], ...] = ()  # Each pair begins with an action.
+        self.savings: tuple[str, ...] = ()  # These are actions.
         self._status = ""
         self._places: dict[tuple[range, int], str] = {}  # A click in these columns of this line runs this action.
 
@@ -142,10 +142,9 @@ class KeyLine(Cells):
         if self.short_labels and _fitting(keys, canvas.width - margin, gap) != keys:
             keys = [it._replace(label=self.short_labels.get(it.label, it.label)) for it in keys]
             gap, margin = 2, (0 if self._status else -2)  # The last key needs no gap after it.
-        for action, part in self.savings:
+        for action in self.savings:
             if _fitting(keys, canvas.width - margin, gap) != keys and keys[0].action != action:
-                keys = [it for it in keys if (it.action, part) != (action, "key")]
-                keys = [it._replace(label="") if it.action == action else it for it in keys]
+                keys = [it for it in keys if it.action != action]
         last = [it for it in keys if it.name in _ALWAYS]
         others = [it for it in keys if it.name not in _ALWAYS]
         last_width = sum(it.width + gap for it in last)

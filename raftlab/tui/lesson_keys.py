@@ -20,16 +20,13 @@ _MORE_COMMANDS: Final = tuple(it.word for name, it in ACTIONS.items() if name no
 """These commands have no key of their own. The key `m` works if the current step allows one of them."""
 MOST_COMMANDS: Final = 4
 """If a task allows more commands, the last line of a small terminal has no room for all their keys."""
-_HIGH: Final = 28
+_HIGH: Final = 24
 SHORT_LABELS: Final = {
     tr("check my answer"): tr_as("key", "check"),
     tr("show the solution"): tr_as("key", "solution"),
 }
-SAVINGS: Final = (
-    ("do('back')", "key"), ("keys", "label"), ("quit", "label"), ("do('space')", "label"), ("do('space')", "key"),
-    ("do('reset')", "label"), ("do('solve')", "label"),
-)  # fmt: skip
-"""If the last line is too long, it gives up these keys or their labels, in this order."""
+SAVINGS: Final = ("do('back')", "do('space')", "quit")
+"""If the last line is too long, it leaves out the keys of these actions, in this order. `?` still lists them."""
 _ENTER: Final = shown("enter", "enter", tr("go on"))
 _SPACE: Final = shown("space", "do('space')", tr_as("key", "play"), tr("pause, or let time run"))
 

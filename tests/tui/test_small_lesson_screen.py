@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import re
+from types import SimpleNamespace
+
 import pytest
 
 from raftlab.core.commands import Crash, Partition, Propose, Restart, SetTimer
 from raftlab.scene.cells.canvas import CROWN
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.cells import REVERSE
+from raftlab.tui.demo import DemoScreen
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.task import step_parts
 from raftlab.tutor.library import open_lesson
@@ -199,14 +203,47 @@ async def test_paxos_has_a_proposer_and_no_candidate() -> None:
         assert "candidate" not in words_on(app)
 
 
-async def test_after_a_wrong_number_the_right_numbers_before_it_stay() -> None:
-    screen = screen_at("final-exam", 25)
-    async with showing(lambda: screen, SMALL) as (_, pilot):
-        await pilot.press("3", "enter", "4", "enter", "1", "enter", "3", "enter")
-        assert not screen.play.passed
+@pytest.mark.parametrize(
+    ("lesson", "step", "wrong", "right"),
+    [("quorum-math", 6, "5", "7"), ("final-exam", 25, "3 4 1 3", "3 4 2 3"), ("final-exam", 25, "2 4 2 3", "3 4 2 3")],
+)
+async def test_after_a_wrong_number_the_field_is_empty(lesson: str, step: int, wrong: str, right: str) -> None:
+    screen = screen_at(lesson, step)
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        empty_field = screen.play.form("")[0].strip("-* ").replace("`", "")
+        await pilot.press(*wrong.split(), "enter")
+        assert empty_field in words_in(app, "#text")
+        assert f"Your last answer: ✗ {wrong}" in words_in(app, "#text")
 
-        await pilot.press("2", "enter", "3", "enter")
+        await pilot.press(*right.split(), "enter")
         assert screen.play.passed
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step"), [("figure-8", 4), ("a-real-outage", 8), ("reads", 3), ("etcd-from-zero", 3)]
+)
+@pytest.mark.parametrize("hints", ["", "hhh"])
+async def test_in_80_columns_each_key_has_a_label(lesson: str, step: int, hints: str) -> None:
+    async with showing(lambda: screen_at(lesson, step), SMALL) as (app, pilot):
+        await pilot.press(*hints)
+
+        keys = re.split(r"\s{2,}", words_in(app, "#keys").strip())
+        assert [key for key in keys if " " not in key] == []
+        assert {"t retry", "? keys"} <= set(keys)
+
+
+@pytest.mark.parametrize(("demo", "is_shown"), [("lock", False), ("majority", True)])
+async def test_a_demo_with_revisions_shows_no_commit_index(
+    monkeypatch: pytest.MonkeyPatch, demo: str, is_shown: bool
+) -> None:
+    nodes = {"n1": {"raftState": "StateLeader", "term": 2, "commit": 9}}
+    run = SimpleNamespace(nodes=nodes, steps=[], problem="", is_over=False, is_busy=False, stop=lambda: None)
+    monkeypatch.setattr("raftlab.tui.demo.DemoRun", lambda _: run)
+    async with showing(lambda: DemoScreen(demo), SMALL) as (app, pilot):
+        while "term 2" not in words_on(app):  # A timer draws the nodes.
+            await pilot.pause(0.05)
+
+        assert ("commit index 9" in words_on(app)) == is_shown
 
 
 async def test_after_a_wrong_prediction_only_the_right_option_is_highlighted() -> None:
@@ -508,8 +545,8 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
         ("tuning", 4, "", ["b back", "q quit"]),
         ("odd-node-sizing", 7, "1 enter", ["s solution", "b back"]),
         ("log-replication", 12, "h h h t", ["solution", "b back", "q quit"]),
-        ("disks", 4, "", ["e election", "x repair", "space", "h hint", "t retry  q  ?"]),
-        ("figure-8", 4, "", ["e election", "x repair", "h hint", "t retry  q  ?"]),
+        ("disks", 4, "", ["e election", "x repair", "space", "h hint", "t retry  b back  q quit  ? keys"]),
+        ("figure-8", 4, "", ["e election", "x repair", "h hint", "t retry  b back  q quit  ? keys"]),
         ("quorum-math", 6, "s e v e n", ["Type your answer in digits."]),
         ("reads", 6, "n", ["×"]),
         ("split-votes", 4, "2 enter n", ["No node leads yet.", "1 of 3 votes", "has a leader.", "3 of 3 votes"]),

@@ -124,7 +124,7 @@ async def test_m_says_why_its_only_command_is_impossible(monkeypatch) -> None:
 
 async def test_the_key_to_try_again_and_the_key_to_leave_both_stay() -> None:
     async with showing(lambda: screen_at("partition-recovery", 5), (80, 24)) as (app, _):
-        assert words_in(app, "KeyLine").strip().endswith("t retry  q quit  ?")
+        assert words_in(app, "KeyLine").strip().endswith("t retry  q quit  ? keys")
 
 
 async def test_help_lists_only_the_keys_that_the_step_allows() -> None:
@@ -163,7 +163,8 @@ async def test_a_small_terminal_shows_the_keys_that_the_task_names() -> None:
 
         await pilot.press("c", "3", "n")
 
-        assert "space play  c crash  r restart  p write  m snapshot" in words_in(app, "KeyLine")
+        assert "c crash  r restart  p write  m snapshot" in words_in(app, "KeyLine")
+        assert "space play" in words_in(app, "KeyLine")
 
 
 async def test_the_list_of_nodes_has_room_for_why_a_crashed_node_takes_no_snapshot() -> None:
@@ -296,7 +297,7 @@ async def test_a_small_screen_keeps_the_keys_for_the_solution_and_for_leaving(
         screen.play.hint()
     async with showing(lambda: screen, SMALL) as (app, _):
         assert {"p", "/", "x", "t", "s", "q", "?"} <= set(words_in(app, "#keys").split())
-        assert hints_left or "s solution" in words_in(app, "#keys")
+        assert hints_left or any(it in words_in(app, "#keys") for it in ("s solution", "s show the solution"))
 
 
 async def test_the_menu_offers_the_safe_command_only_after_the_learner_has_typed_it() -> None:

@@ -28,6 +28,11 @@ class Demo(NamedTuple):
         """Return a new cluster for this demonstration. A `with` block starts the cluster."""
         return EtcdCluster(self.nodes, etcd=etcd, flags=self.flags, proxy=self.proxy)
 
+    @property
+    def shows_commit_index(self) -> bool:
+        """Return False for the uses of etcd: readers mistake the commit index for their revisions and tokens."""
+        return self.steps.__module__ != uses.__name__
+
 
 DEMOS: Final = {
     "one-node": Demo(tr("Start one node with etcd.conf"), starting.one_node, 0),

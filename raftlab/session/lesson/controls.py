@@ -393,7 +393,6 @@ class LessonControls:
         self.typed = step.type_key(typed, " ")
         if not step.missing(typed):
             self.answer(typed)
-            self.typed = step.kept(typed)
         elif self.typed == typed:  # The key hasn't ended a number, so say what is missing.
             self.message = step.missing(typed)
 

@@ -116,9 +116,12 @@ class LessonPlay:
 
     def form(self, typed: str) -> list[str]:
         """Return the Markdown lines that show a typed answer. If `typed` is empty, show the last answer."""
-        if self.chosen and (self.passed or not typed):
-            return self.step.form(self.chosen, self._words.options, "")
-        return self.step.form(typed, self._words.options, "`▏`")
+        labels, cursor = self._words.options, "`▏`"
+        if self.chosen and self.passed:
+            return self.step.form(self.chosen, labels, "")
+        if self.chosen and not typed:
+            return self.step.form_after_mistake(self.chosen, labels, cursor)
+        return self.step.form(typed, labels, cursor)
 
     def menu(self) -> tuple[str, ...]:
         """Return the commands of the step's menu, and the learner's last command: a task can repeat it."""

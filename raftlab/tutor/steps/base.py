@@ -131,13 +131,13 @@ class LessonStep(Struct, frozen=True, kw_only=True):
         """Return a sentence that asks for the missing input, or "" if the answer is complete."""
         return "" if typed else tr("Type a number first.")
 
-    def kept(self, typed: str) -> str:
-        """Return the beginning of a wrong answer that the learner doesn't have to type again."""
-        return ""
-
     def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
         """Return the lines that show a typed answer, in Markdown. `labels` has the text of each option."""
         return [tr("Answer: {typed}{cursor}", typed=bold(typed), cursor=cursor)]
+
+    def form_after_mistake(self, wrong: str, labels: Mapping[str, str], cursor: str) -> list[str]:
+        """Return an empty form for the next try, and the wrong answer below it."""
+        return [*self.form("", labels, cursor), tr("Your last answer: ✗ {answer}", answer=wrong)]
 
     @property
     def spoken_answer(self) -> str:

@@ -146,6 +146,10 @@ class OrderStep(QuestionStep, frozen=True, kw_only=True):
         rest = ["", tr("Type the number of the next sentence:"), *left.values()] if left else []
         return [tr("Your order: {typed}{cursor}", typed=bold(" ".join(typed)), cursor=cursor), *chosen, *rest]
 
+    def form_after_mistake(self, wrong: str, labels: Mapping[str, str], cursor: str) -> list[str]:
+        """Keep the sentences in the wrong order, because the explanation is about this order."""
+        return self.form(wrong, labels, "")
+
     @property
     def spoken_answer(self) -> str:
         return ", ".join(self.answer)
@@ -193,10 +197,6 @@ class NumbersStep(QuestionStep, frozen=True, kw_only=True):
 
     def missing(self, typed: str) -> str:
         return "" if len(typed.split()) == len(self.parts) else tr("Type a number first.")
-
-    def kept(self, typed: str) -> str:
-        wrong = self.mistake(self.read_answer(typed))
-        return "".join(f"{it} " for it in typed.split()[: self.parts.index(wrong)]) if wrong else ""
 
     def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
         values = [bold(number) for number in typed.split(" ")]
