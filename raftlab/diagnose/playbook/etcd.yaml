@@ -384,7 +384,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         text: If you have restored or added nodes, check that all nodes have the same hash. Also read your oldest and your newest keys. Then start the clients.
         purpose: compare-hashes
         command: etcdctl endpoint hashkv --cluster
-        reason: If the hashes stay different, keep all data. Compare the keys of the nodes to find the complete database. Then restore each node from that database (see `raftlab guide real-etcd`). If all values are equal, the revisions can still differ. In that case, restore the database whose revision is highest.
+        reason: If the hashes stay different, keep all data. Stop the nodes, and find the best database with `raftlab etcd databases`. Then restore each node from it (see `raftlab guide real-etcd`).
       - &watchers
         purpose: restart-watchers
         text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
@@ -461,7 +461,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: If all nodes are running, stop the clients for a moment. Write one test key, and check that the nodes have the same hash.
       wipes: true
       command: *test-hashes
-      reason: If a node has lost only its WAL, it keeps its database, and can skip new entries. If the hashes stay different, keep the clients stopped, and copy each data directory. Then compare the keys of all nodes, and restore each node from the most complete database.
+      reason: If a node has lost only its WAL, it keeps its database, and can skip new entries. If the hashes stay different, keep the clients stopped, and copy each data directory. Then find the best database with `raftlab etcd databases`, and restore each node from it.
     - &compare-keys
       <<: *put-keys
       text: Before you delete any old data, check whether it has keys that the cluster lacks.
@@ -1298,7 +1298,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: false
     - <<: *same-hashes
       text: "{?several}Check that all nodes have the same hash. Then start the clients."
-      reason: Nodes that were restored from different files can look healthy, although their data differs. If the hashes stay different while no client writes, keep all data. Compare the keys of the nodes to find the complete database. Then restore each node from that database (see `raftlab guide real-etcd`). If all values are equal, the revisions can still differ. In that case, restore the database whose revision is highest.
+      reason: Nodes that were restored from different files can look healthy, although their data differs. If the hashes stay different while no client writes, keep all data. Stop the nodes, and find the best database with `raftlab etcd databases`. Then restore each node from it (see `raftlab guide real-etcd`).
     - *watchers
   revision-back: [*watchers]
   slow-disk:
