@@ -134,8 +134,15 @@ class Show:
         self.terms = tuple(map(self._term, self.beats))
 
     def end_at(self, position: int) -> None:
-        """Remove the beats after the first one that stops at or after `position`. The rest of its node's step stays."""
-        stops = [self.last_of(number) for number in range(len(self.beats))]
+        """Remove the beats after the first one that stops at or after `position`. The rest of its node's step stays.
+
+        If no beat shows this event, an election that starts after it doesn't take its place.
+        """
+        stops: list[int] = []
+        for number, beat in enumerate(self.beats):
+            if stops and beat.position > position and beat.is_about("elect.start", "pre.ask"):
+                break
+            stops.append(self.last_of(number))
         last = next((it for it in stops if it >= position), stops[-1])
         del self.beats[sum(it <= last for it in stops) :]
         self.terms = self.terms[: len(self.beats)]

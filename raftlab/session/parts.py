@@ -12,7 +12,7 @@ from raftlab.core.errors import RaftlabError, ScenarioError
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.lecture import read_lecture
 from raftlab.files import read_text_file
-from raftlab.language import sentences, tr
+from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.details.commits import with_commit_news, with_message_name
 from raftlab.scene.scene import LETTERS
 from raftlab.scene.show import Show
@@ -159,6 +159,15 @@ def lesson_parts(name: str) -> list[Part]:
             found.append(Part(play.step.id, title, partial(Player, lane, show), notes=notes, task=task))
         if not play.next():
             break
+    if found:
+        alone = tr_count(
+            "A student who works alone needs about {count} minute for this lesson.",
+            "A student who works alone needs about {count} minutes for this lesson.",
+            play.lesson.minutes,
+        )
+        count = sum(len(it.open().show.beats) for it in found)
+        in_class = tr("In class, plan more time: you will talk about {count} slides.", count=count)
+        found[0].notes = f"{sentences(alone, in_class)}\n\n{found[0].notes}".strip()
     if found and (following := lesson_after(play.lesson.name)):
         outlook = tr("Next comes lesson {number}: {title}", number=following.number, title=following.title)
         found[-1].notes = f"{found[-1].notes}\n\n{outlook}".strip()

@@ -1,4 +1,4 @@
-"""Make the label for a run with a broken rule, such as "modified Raft: the rule “Vote only once” is off".
+"""Make the label for a run with a broken rule, such as "modified Raft: the rule “Vote once” is off".
 
 Such a run doesn't show real Raft. So screens and exports show this label. Slides have their own labels.
 An export of an incomplete trace has a similar warning.

@@ -25,7 +25,7 @@ def test_off_adds_to_the_variants_of_the_scenario(tmp_path: Path) -> None:
     assert json.loads(run(str(path), "--format", "json"))["modified"] == ["vote-twice"]
     both = run(str(path), "--off", "match-on-rejection", "--off", "vote-twice", "--format", "json")
     assert json.loads(both)["modified"] == ["vote-twice", "match-on-rejection"]
-    assert "modified Raft: the rule “Vote only once” is off" in run(str(path))
+    assert "modified Raft: the rule “Vote once” is off" in run(str(path))
 
 
 def test_a_variant_that_is_nearly_right_is_named() -> None:

@@ -1391,7 +1391,7 @@ def test_no_node_is_pale_after_a_teachers_action() -> None:
 
 def test_the_slide_on_which_the_timers_of_the_voters_restart_says_so() -> None:
     slides = slides_of("elections", "first-leader")
-    number = next(at for at, it in enumerate(slides) if "When a node votes, it restarts" in it.sheet.reason)
+    number = next(at for at, it in enumerate(slides) if "Each node that votes restarts" in it.sheet.reason)
 
     before, after = ({row[0].text: row[-1].part for row in it.sheet.rows} for it in slides[number - 1 : number + 1])
 
@@ -1649,3 +1649,32 @@ def test_a_task_shows_the_node_that_must_join() -> None:
 
     assert "n4" in [text.text for text in texts(it.view())]
     assert "hasn't joined" in [text.text for text in texts(it.view())]
+
+
+def test_a_follower_has_the_new_value_before_its_answer_leaves() -> None:
+    slides = step_of("reads", "follower-read").player.show.slides
+    answer = next(at for at, it in enumerate(slides) if it.sheet.sentence.startswith("n3 answers Carol"))
+
+    flights = [(it.source, it.text) for slide in slides[:answer] for it in slide.sheet.act.flights]
+    assert flights[-3:] == [("n2", "heartbeat"), ("n3", "n3"), ("n2", "entry 4")]
+    assert slides[answer - 1].values.of_node["n3"] == "3"
+    assert slides[answer - 1].sheet.act.flights[0].stays
+
+
+def test_a_handover_shows_the_new_leader_before_the_old_one_knows_it() -> None:
+    picture = step_of("reads", "exam-handover").player.show.slides[-1].sheet.act.end
+
+    assert [it.name for it in picture.rows if it.has_crown] == ["n1", "n2"]
+
+
+def test_an_explanation_does_not_repeat_the_last_caption_of_its_table() -> None:
+    slides = step_of("vote-rule", "why-it-is-safe").player.show.slides
+
+    assert sum("n3 loses the election" in it.title + it.sheet.sentence for it in slides) == 1
+
+
+def test_the_first_notes_of_a_lesson_say_how_long_it_is() -> None:
+    parts, (lesson, _) = parts_of("reads"), open_lesson("reads")
+
+    assert f"about {lesson.minutes} minutes" in parts[0].notes
+    assert f"{sum(len(it.open().show.beats) for it in parts)} slides" in parts[0].notes

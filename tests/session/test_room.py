@@ -981,10 +981,10 @@ def test_the_story_of_a_false_confirmation_says_that_the_log_of_the_leader_is_em
 @pytest.mark.parametrize(
     ("secret", "key", "keys", "offered"),
     [
-        ("vote-twice", "3", "h h h", ["Vote only once", "Remember the vote"]),
-        ("vote-twice", "3", "n 2 h h h", ["Vote only once"]),
-        ("vote-twice", "2", "h h", ["Vote only once"]),
-        ("read-at-once", "6", "h h h h", ["Vote only once", "Ask before a read"]),
+        ("vote-twice", "3", "h h h", ["Vote once", "Remember the vote"]),
+        ("vote-twice", "3", "n 2 h h h", ["Vote once"]),
+        ("vote-twice", "2", "h h", ["Vote once"]),
+        ("read-at-once", "6", "h h h h", ["Vote once", "Ask before a read"]),
     ],
 )
 def test_the_last_hint_offers_no_rule_that_the_player_has_excluded(
@@ -1003,7 +1003,7 @@ def test_the_last_hint_offers_no_rule_that_an_own_experiment_has_excluded() -> N
     for it in (Partition((("n1",), ("n2", "n3"))), SetTimer("n3", 0), Heal(), SetTimer("n1", 0)):
         room.game.give(it)
     press(room, "h", "h", "h")
-    assert "Only the rule **Vote only once**" in room.panel().hint
+    assert "Only the rule **Vote once**" in room.panel().hint
 
 
 def test_no_timer_runs_out_in_the_game() -> None:

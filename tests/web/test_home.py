@@ -332,6 +332,10 @@ def test_the_caption_says_why_an_entry_stays_dashed_under_a_new_leader(at_ms, is
         reader.send({"tick": 1000})
         texts.append(reader.view.text)
 
-    told = [it for it in texts if "is from before the election" in it]
+    told = [it for it in texts if "still waits" in it]
     assert bool(told) == is_dashed
-    assert all("n2 stores x=5" in it and "x=4 is from before" in it for it in told)
+    assert all("n2 stores x=5" in it and "it commits x=4, too" in it for it in told)
+
+
+def test_the_page_says_what_the_bar_counts():
+    assert "“1 of 5 confirmed” counts only the leader" in Reader("").view.text

@@ -128,7 +128,7 @@ ELECTIONS: tuple[Rule, ...] = (
         (
             Variant(
                 "vote-twice",
-                tr("Vote only once"),
+                tr("Vote once"),
                 tr("A node votes for several candidates in the same term."),
                 "rival-candidates",
                 ("Vote Once", "Election Safety", "Log Matching", "Quorum Commit", "State Machine Safety"),

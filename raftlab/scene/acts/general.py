@@ -84,8 +84,9 @@ def show_message(director: Director, beat: Beat) -> Act:
         cluster, sender = director.state(end.position), arrival.sender
         asked = (it for it in voters_of(config_of(cluster, sender)) if it != sender and not cluster.is_cut(sender, it))
         return Act(start, end, tuple(replace(flight, target=it, text=PRE_ASK, stays=True, back=False) for it in asked))
-    if isinstance(arrival.message, m.TimeoutNow) or (flight.text == HEARTBEAT and old_commit != new_commit):
-        # Only the message shows why its receiver starts an election, or how it learns of a commit.
+    tells_commit = flight.text == HEARTBEAT and old_commit != new_commit
+    if isinstance(arrival.message, m.TimeoutNow | m.ReadIndexReply) or tells_commit:
+        # Only the message shows why its receiver starts an election, answers a read, or knows of a commit.
         return Act(start, end, (replace(flight, stays=True),))
     if isinstance(arrival.message, m.AppendEntriesReply) and not arrival.message.success:
         end = replace(end, refused=(arrival.sender,))  # No log changes, so only this label shows the refusal.

@@ -94,6 +94,8 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     if task and show.board and (rows := play.boards[-1].choices_on_slide()):
         slides[task.last_slide] = Slide(Sheet(slides[task.last_slide].sheet.sentence, rows=rows), is_still=True)
     page = _page(show)
+    if run and show.board and page.title == run[-1].sheet.sentence != play.words.clusters[step.board]:
+        page = replace(page, title="")  # The students have just read this caption.
     if question:
         if run:  # After a run, the options would push the nodes aside.
             question = replace(question, options=(), because=whole_answer(question))

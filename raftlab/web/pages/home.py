@@ -32,7 +32,8 @@ _MOST_WITHOUT_CLICK: Final = 20
 """If the visitor doesn't click, the cluster pauses after this many commands. That saves the battery."""
 _WORDS: Final = tr(
     "A crown marks the **leader**. An **entry** is one change to the data, such as `x=1`. "
-    "A node's row of entries is its **log**. A **committed** entry is safe for ever. Until then, its boxes are dashed."
+    "A node's row of entries is its **log**. A **committed** entry is safe for ever. Until then, its boxes are dashed. "
+    "“1 of 5 confirmed” counts only the leader: it is still waiting for the others to say “I have stored it”."
 )
 _prepared: list[Player] = []
 
@@ -93,14 +94,14 @@ class Home(Page):
         return with_new_roles(scene, earlier)
 
     def _about_old_entry(self) -> str:
-        """Say why an entry of an older term is still dashed when the leader sends a new entry, or return ""."""
+        """If an entry of an older term is still dashed, say when the leader will commit it. Otherwise return ""."""
         player, beat = self._player, self._player.current_beat
         leader = player.lane.timeline.state(beat.position).nodes[beat.node]
         row = player.show.act(player.beat).end.row(beat.node)
         for cell in reversed(row.log if row else ()):
             entry = leader.log.entry(cell.index)
             if cell.state == "waiting" and entry and entry.term < leader.current_term:
-                text = tr("{what} is from before the election. {node} can commit it only with a new entry (lesson 11).")
+                text = tr("{what} still waits. When {node} commits the new entry, it commits {what}, too.")
                 return text.format(what=entry_name(entry), node=beat.node)
         return ""
 
