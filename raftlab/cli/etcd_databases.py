@@ -12,7 +12,7 @@ from raftlab.cli.output import say, say_note, table
 from raftlab.core.errors import RaftlabError
 from raftlab.language import listed, tr, tr_count
 lazy from raftlab.importers.etcd.database import Change, Keys, database_in, read_changes, read_keys
-lazy from raftlab.importers.etcd.database_gaps import Gap, gaps_of, newest, unknown_values
+lazy from raftlab.importers.etcd.database_gaps import Gap, gaps_of, newest, unknown_changes
 lazy from raftlab.importers.etcd.wal.requests import shown as printable
 lazy from raftlab.importers.etcd.wal.writes import put_command
 
@@ -34,13 +34,13 @@ def compare_databases(paths: tuple[Path, ...]) -> None:
     for file in dict.fromkeys(map(database_in, paths)):
         try:
             databases[file] = keys = read_keys(file)
-            rows.append([f"{file}", f"{keys.revision}", f"{len(keys.current)}"])
+            rows.append([f"{file}", f"{keys.revision}", f"{keys.existing}"])
         except FileNotFoundError:
             rows.append([f"{file}", tr("missing"), ""])
         except RaftlabError:
             rows.append([f"{file}", tr("damaged"), ""])
     say(*table(rows), "")
-    if not any(it.revision for it in databases.values()):
+    if all(it.revision == 1 for it in databases.values()):
         raise RaftlabError(tr("raftlab found no keys in these files. Add a backup, or the data of another node"))
     say(*_verdict(databases))
     if len(databases) < len(rows) - 1:
@@ -48,25 +48,32 @@ def compare_databases(paths: tuple[Path, ...]) -> None:
 
 
 def _verdict(databases: dict[Path, Keys]) -> list[str]:
-    """Return the lines that name the newest file, or else say what each file lacks."""
+    """Return the lines that name the newest file. Without a proof, say what each file lacks."""
     file = newest(databases)
+    if file and not gaps_of(file, databases):
+        return [tr("{file} has the newest data.", file=file)]
+    lines = [_gap_words(gaps) for it in databases if (gaps := gaps_of(it, databases))]
+    choose = tr("Restore the file whose data you need most. Keep the other files: you can copy their keys later.")
     if not file:
-        advice = tr("Restore the file whose data you need most. Keep the other files: you can copy their keys later.")
-        return [tr("No file has all the data."), *(_gap_words(gaps_of(it, databases)) for it in databases), advice]
-    choice = tr("{file} seems to have the newest data.", file=file)
-    if not (gaps := gaps_of(file, databases)):
-        return [choice]
-    advice = tr("If clients have deleted such keys, that is normal. Otherwise compare again without {file}.", file=file)
-    return [choice, _gap_words(gaps), advice]
+        return [tr("No file has all the data."), *lines, choose]
+    return [
+        tr("raftlab can't prove which file is the newest, because `compact` has removed old changes."),
+        *lines,
+        tr(
+            "Are all files from one cluster, with no restore and no loss of data between them? Then choose {file}.",
+            file=file,
+        ),
+        tr("Otherwise restore the file whose data you need most. Keep the other files."),
+    ]
 
 
 def _gap_words(gaps: list[Gap]) -> str:
     """Return a line about the most serious of these gaps."""
-    gap = max(gaps, key=lambda it: (not it.can_be_deleted, len(it.keys)))
+    gap = max(gaps, key=lambda it: (it.is_proven, len(it.keys)))
     keys = listed([f"`{printable(it)}`" for it in gap.keys[:_EXAMPLES]])
     return "  " + tr_count(
-        "{file} lacks {count} value that {other} has. Its key is {keys}.",
-        "{file} lacks {count} values that {other} has. Their keys include {keys}.",
+        "{file} lacks the last change of {count} key in {other}: {keys}.",
+        "{file} lacks the last change of {count} keys in {other}, including {keys}.",
         len(gap.keys),
         file=gap.file,
         other=gap.other,
@@ -93,29 +100,21 @@ def print_missing_keys(other: Path, now: Path) -> None:
     If the cluster has a key with another value, raftlab prints the command as a comment. It does the same for a key
     with a lease. The list can include keys that clients have deleted. So read the commands before you run them.
     """
-    own, other = read_keys(database_in(now)), database_in(other)
-    lines = [_key_lines(it, own) for it in read_changes(other, unknown_values(own, read_keys(other)))]
-    for each in lines:
-        say(*each)
-    comments = sum(len(it) > 1 for it in lines)
-    say_note(
-        tr(
-            "keys to add: {added}. Keys that need your decision: {comments}",
-            added=len(lines) - comments,
-            comments=comments,
-        )
-    )
+    cluster, file = read_keys(database_in(now)), database_in(other)
+    changes = [it for it in read_changes(file, unknown_changes(cluster, read_keys(file))) if it.value is not None]
+    doubts = 0
+    for change in changes:
+        command = put_command(change.key, change.value or b"")
+        doubt = _doubt(change, cluster) if command else tr("This key is too long for a command, or has a zero byte.")
+        doubts += bool(doubt)
+        say(f"# {printable(change.key)} = {printable(change.value or b'')}")
+        say(*([f"# {it}" for it in (doubt, command) if it] if doubt else [command]))
+    added = len(changes) - doubts
+    say_note(tr("keys to add: {added}. Keys that need your decision: {comments}", added=added, comments=doubts))
 
 
-def _key_lines(change: Change, own: Keys) -> list[str]:
-    """Return the command that adds a key. If the command can do harm, return it as a comment below the reason."""
-    if not (command := put_command(change.key, change.value or b"")):
-        return ["# " + tr("No command can name this key, because it has a zero byte:"), f"# {printable(change.key)}"]
-    if change.key in own.current:
-        return [
-            "# " + tr("The cluster has another value for this key. To overwrite it, remove the next `#`."),
-            f"# {command}",
-        ]
-    if change.has_lease:
-        return ["# " + tr("This key had a lease. With this command, the key would never expire."), f"# {command}"]
-    return [command]
+def _doubt(change: Change, cluster: Keys) -> str:
+    """Return why the command for this change can do harm, or ""."""
+    if cluster.value_hash(change.key) is not None:
+        return tr("The cluster has another value for this key. To overwrite it, remove the next `#`.")
+    return tr("This key had a lease. With this command, the key would never expire.") if change.has_lease else ""

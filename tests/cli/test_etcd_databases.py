@@ -3,6 +3,7 @@
 A change is "REVISION KEY=VALUE", or "REVISION KEY" for a deletion. tests/lab compares the files of a real etcd.
 """
 
+import re
 import struct
 from pathlib import Path
 
@@ -10,7 +11,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from raftlab.cli import main
-from tests.importers.test_etcd_database import leaf, meta, written
+from tests.importers.test_etcd_database import PAGE, leaf, meta, written
 from tests.importers.wals import octets
 
 
@@ -39,31 +40,38 @@ def words(result: Result, folder: Path) -> str:
     return " ".join(result.output.replace(f"{folder}/", "").replace("/member/snap/db", "").split())
 
 
+UNPROVEN = "raftlab can't prove which file is the newest"
+
+
 @pytest.mark.parametrize(
     ("a", "b", "expected"),
     [
-        ("2 x=1", "2 x=1, 3 x=2", "a 2 1 b 3 1 b seems to have the newest data.$"),
-        ("2 x=1, 3 x", "2 x=1", "a 3 0 b 2 1 a seems to have the newest data.$"),
-        ("2 x=1", "3 x=2, 3 compact", "b seems to have the newest data.$"),
-        ("2 x=1, 3 y=1", "2 x=1, 4 compact", "b 4 1 b seems to have the newest data. b lacks 1 value that a has."),
-        ("2 x=1, 3 y=1", "2 y=1, 3 y=2, 4 y=1", "a seems to have the newest data.$"),
-        ("2 x=1, 3 y=1", "2 x=1, 3 z=1, 4 z=2", "No file has all the data. a lacks 1 value that b has. Its key is `z`"),
-        ("2 x=1, 3 x=2", "2 x=1, 3 x=7, 4 x=8", "No file has all the data."),
-        ("2 x=1, 3 x=2", "2 x=1, 99 bump, 99 compact", "a 3 1 b 99 1 a seems to have the newest data.$"),
-        ("2 z=1, 3 y=1, 4 x=1, 5 w=1", "2 v=1", "b lacks 4 values that a has. Their keys include `z`, `y` and `x`."),
+        ("2 x=1", "2 x=1, 3 x=2", "a 2 1 b 3 1 b has the newest data.$"),
+        ("2 x=1, 3 x", "2 x=1", "a 3 0 b 2 1 a has the newest data.$"),
+        ("2 x=1", "3 x=2, 3 compact", f"{UNPROVEN}.* b lacks the last change of 1 key in a: `x`.* Then choose b"),
+        ("2 x=1, 3 y=1", "2 x=1, 4 compact", f"b 4 1 {UNPROVEN}.* Then choose b"),
+        ("2 x=1, 3 y=1", "2 x=1, 3 compact, 4 z=1", "No file has all the data"),
+        ("2 x=1, 3 y=1", "2 y=1, 3 y=2, 4 y=1", "a has the newest data.$"),
+        ("2 x=1, 3 y=1", "2 x=1, 3 z=1, 4 z=2", "No file has all the data. a lacks the last change of 1 key in b: `z`"),
+        ("2 x=1, 3 x=2", "2 x=1, 3 x=7, 4 x=8", "No file has all the data"),
+        ("2 x=1, 3 x", "2 x=1, 3 y=1", "No file has all the data"),
+        ("2 x=1, 3 x=2", "2 x=1, 99 bump, 99 compact", "a 3 1 b 99 1 a has the newest data.$"),
+        ("2 x=1, 3 x=2, 4 y=1, 5 z=1", "2 x=1, 9 w=1, 9 compact", "b lacks the last change of 1 key in a: `x`"),
+        ("2 z=1, 3 \x1b=1, 4 x=1, 5 w=1", "2 v=1", r"4 keys in a, including `z`, `\\x1b` and `x`"),
     ],
-    ids=["changed", "deleted", "changed-and-compacted", "deleted-and-compacted", "rebuilt-from-the-wal",
-         "two-clusters", "two-clusters-with-one-key", "restored-with-a-high-revision", "many-keys"],
+    ids=["changed", "deleted", "changed-and-compacted", "deleted-and-compacted", "compacted-too-early",
+         "rebuilt-from-the-wal", "two-clusters", "two-clusters-with-one-key", "two-clusters-and-a-deletion",
+         "restored-with-a-high-revision", "proven-gap-comes-first", "many-keys"],
 )  # fmt: skip
 def test_the_verdict(a: str, b: str, expected: str, tmp_path: Path) -> None:
-    assert expected in words(compared(tmp_path, a=a, b=b), tmp_path) + "$"
+    assert re.search(expected, words(compared(tmp_path, a=a, b=b), tmp_path))
 
 
 def test_a_bad_file_is_named_and_stops_nothing(tmp_path: Path) -> None:
     (tmp_path / "bad").write_bytes(b"?" * 9000)
     text = words(compared(tmp_path, "bad", "gone", a="2 x=1"), tmp_path)
 
-    assert "bad damaged gone missing a seems to have the newest data. raftlab couldn't compare" in text
+    assert "bad damaged gone missing a has the newest data. raftlab couldn't compare" in text
 
 
 def test_without_any_keys_no_file_is_chosen(tmp_path: Path) -> None:
@@ -73,11 +81,39 @@ def test_without_any_keys_no_file_is_chosen(tmp_path: Path) -> None:
     assert "found no keys" in result.output
 
 
-def test_a_key_that_the_cluster_has_deleted_does_not_come_back(tmp_path: Path) -> None:
-    write_database(tmp_path / "old", "2 x=1, 3 z=1, 4 y=1, 5 z=2, 6 a\0b=1")
-    write_database(tmp_path / "now", "2 x=1, 3 x")
+def test_the_folder_member_counts_as_a_data_directory(tmp_path: Path) -> None:
+    write_database(tmp_path / "a", "2 x=1")
+
+    assert "a has the newest data" in words(compared(tmp_path, "a/member"), tmp_path)
+
+
+def branch(*pages: int) -> bytes:
+    return struct.pack("<8xHHI", 1, len(pages), 0) + b"".join(struct.pack("<8xQ", it) for it in pages)
+
+
+@pytest.mark.parametrize(
+    ("keys", "end", "row"),
+    [
+        ([branch(4), leaf({})], b"", "db 1 0"),
+        ([branch(4), bytes(PAGE)], b"", "db damaged"),
+        ([branch(4, 4), leaf({})], b"", "db damaged"),
+        ([branch(4), leaf({})], bytes(22), "db damaged"),
+    ],
+    ids=["whole", "empty-page", "page-used-twice", "cut-checksum"],
+)
+def test_damage_is_no_missing_key(keys: list[bytes], end: bytes, row: str, tmp_path: Path) -> None:
+    root = leaf({b"key": struct.pack("<Q8x", 3), b"meta": bytes(16) + leaf({})})
+    file = written(tmp_path, meta(8, 2), meta(9, 2), root, *keys)
+    file.write_bytes(file.read_bytes() + end)
+
+    assert row in words(compared(tmp_path, "db"), tmp_path)
+
+
+def test_the_commands_add_only_keys_that_the_cluster_has_never_had(tmp_path: Path) -> None:
+    write_database(tmp_path / "old", f"2 x=1, 3 z=1, 4 y=1, 5 z=2, 6 a\0b=1, 7 {'k' * 140_000}=1, 8 w=1, 9 v")
+    write_database(tmp_path / "now", "2 x=1, 3 x, 4 w=2, 5 v=1")
     result = CliRunner().invoke(main, ["etcd", "keys", str(tmp_path / "old"), "--not-in", str(tmp_path / "now")])
 
-    assert result.stdout.splitlines()[:2] == ["etcdctl put -- y 1", "etcdctl put -- z 2"]
-    assert result.stdout.endswith("zero byte:\n# a\\x00b\n")
-    assert "keys to add: 2. Keys that need your decision: 1" in result.stderr
+    assert re.findall("(?m)^[^#].*", result.stdout) == ["etcdctl put -- y 1", "etcdctl put -- z 2"]
+    assert "# a\\x00b = 1\n" in result.stdout
+    assert "keys to add: 2. Keys that need your decision: 3" in result.stderr

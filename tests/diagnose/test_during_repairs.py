@@ -38,7 +38,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "others-join-the-restored", "forced-in-a-pair", "shutdown-of-both", "expired-then-new-ca", "full-disk-many-starts",
 "last-container-with-alarm", "last-containers-in-one-file", "last-container-joins-late", "last-containers-forced-out",
 "old-ca-on-one-node", "last-containers-with-old-ca", "copy-of-the-leader", "last-containers-two-wiped",
-"last-containers-with-higher-quota",
+"last-containers-with-higher-quota", "first-voter-waited-alone",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
 """
@@ -64,6 +64,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
     [
         ("old-ca-on-one-node", "Then restart only n1.", "undo the change"),
         ("last-containers-with-old-ca", "n1 was cut off, probably because only n2 and n3 got a new CA", "n3's own CA"),
+        ("first-voter-waited-alone", "n3 forced n1 and n2 to move to term 6", "without their data"),
         ("copy-of-the-leader", "can't tell whether n2 still has a majority", "with a majority"),
         ("last-containers-two-wiped", "n2 and n3 started without their data and formed a", "whether the cluster is"),
         ("last-containers-with-higher-quota", "first: If each node's limit is now far above", "first: Save a snapshot"),

@@ -49,7 +49,11 @@ def meta(transaction: int, root: int) -> bytes:
 
 
 def written(folder: Path, *pages: bytes) -> Path:
-    (folder / "db").write_bytes(b"".join(it + bytes(-len(it) % PAGE) for it in pages))
+    """Write these pages, each with its number."""
+    data = b""
+    for page in pages:
+        data += struct.pack("<Q", len(data) // PAGE) + page[8:].ljust(len(page) - 8 + -len(page) % PAGE, b"\0")
+    (folder / "db").write_bytes(data)
     return folder / "db"
 
 

@@ -111,7 +111,5 @@ def test_raftlab_finds_the_newest_backup_after_a_deletion(run: Shell, tmp_path: 
     steps = "put a 1", "put b 1", "snapshot save old", "put a 2", "del b", "snapshot save new", "compact --physical 5"
     run(" && ".join(f"etcdctl --endpoints=CLIENT_URL {it}" for it in (*steps, "snapshot save compacted")))
 
-    assert verdict("old", "new") == "new seems to have the newest data.\n"
-    assert "compacted seems to have the newest data.\n  compacted lacks 1 value that old has. Its key is `b`." in (
-        verdict("old", "compacted")
-    )
+    assert verdict("old", "new") == "new has the newest data.\n"
+    assert "Then choose compacted." in verdict("old", "compacted")

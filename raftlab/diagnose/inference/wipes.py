@@ -24,21 +24,26 @@ def wipes(signs: list[Sign]) -> list[Sign]:
 def _voters_of_older_data(signs: list[Sign]) -> set[str]:
     """Return the nodes that begin an empty cluster, if one of its first voters joins later with older data.
 
-    No node has connected to this voter before. So its data is from a cluster that ran before the files begin.
+    This data is from a cluster that ran before the files begin. So the empty nodes have run before, too.
     """
-    starts = {it.node: it for it in reversed(signs) if it.name == "started"}
     win = next((it for it in signs if it.name == "leads"), None)
-    empty = {node for node, it in starts.items() if win and it.has_no_data and it.position < win.position}
-    if not win or win.node not in empty or any(it.name == "wrong-id" for it in signs):
+    if not win or any(it.name == "wrong-id" for it in signs):
         return set()
-    voters = [it.voters for it in signs if it.name == "voters" and it.node == win.node and it.position < win.position]
-    for start in (it for it in starts.values() if voters and it.node in voters[-1] and it.position > win.position):
-        own = (it for it in signs if start.node in (it.node, it.peer) and it.name in ("connected", "follows"))
-        news = {it.name: it for it in reversed([*own])}
-        is_first_contact = "follows" in news and all(it.position > start.position for it in news.values())
-        if is_first_contact and news["follows"].peer in empty and (start.term or 0) > 1 and not start.restored:
-            return empty
-    return set()
+    first_starts = {it.node: it for it in reversed(signs) if it.name == "started"}
+    empty = {node for node, it in first_starts.items() if it.has_no_data and it.position < win.position}
+    lists = [it.voters for it in signs if it.name == "voters" and it.node == win.node and it.position < win.position]
+    voters = lists[-1] if lists and win.node in empty else ()
+    # A new cluster begins with one committed entry for each voter. A node alone can only raise its term.
+    with_data = (
+        it for it in first_starts.values() if it.node in voters and it.commit > len(voters) and not it.restored
+    )
+    return empty if any(_joins_for_the_first_time(signs, it, empty) for it in with_data) else set()
+
+
+def _joins_for_the_first_time(signs: list[Sign], start: Sign, leaders: set[str]) -> bool:
+    """Return whether the node follows one of these leaders after this start, and has had no connection before."""
+    has_met = any(it.name == "connected" and it.peer == start.node and it.position < start.position for it in signs)
+    return not has_met and any(it.name == "follows" and it.node == start.node and it.peer in leaders for it in signs)
 
 
 def wipes_with_new_id(signs: list[Sign]) -> list[Sign]:

@@ -20,9 +20,9 @@ _META: Final = struct.Struct("<16xI4xI4xQ24xQQ")
 """A meta page has a magic number, the page size, the root page, the number of its transaction, and a checksum."""
 _MAGIC: Final = 0xED0CDAED
 _PAGE_SIZES: Final = (4096, 8192, 16384, 65536)
-_HEADER: Final = struct.Struct("<8xHHI")
-"""A page has flags, the number of its elements, and the number of pages that continue it."""
-_IS_BRANCH: Final = 1
+_HEADER: Final = struct.Struct("<QHHI")
+"""A page has its own number, flags, the number of its elements, and the number of pages that continue it."""
+_IS_BRANCH, _IS_LEAF = 1, 2
 _BRANCH: Final = struct.Struct("<8xQ")
 """An element of a branch page has the number of another page."""
 _LEAF: Final = struct.Struct("<4xIII")
@@ -58,10 +58,10 @@ class Database(NamedTuple):
 
 
 class Version(NamedTuple):
-    """A key has got a value at this revision."""
+    """A key has got a value at this revision. After a deletion, `value_hash` is None."""
 
     revision: int
-    value_hash: int
+    value_hash: int | None
 
 
 class Change(NamedTuple):
@@ -73,30 +73,40 @@ class Change(NamedTuple):
     has_lease: bool
 
     @property
-    def version(self) -> Version | None:
+    def version(self) -> Version:
         """Return what this change leaves behind. Only the hash is kept, because a database can have gigabytes."""
-        return None if self.value is None else Version(self.revision, hash(self.value))
+        return Version(self.revision, None if self.value is None else hash(self.value))
 
 
 class Keys(NamedTuple):
     """The keys of a database.
 
     Attributes:
-        revision: This is the revision of the last change or of the last `compact`. It is 0 if there never was a key.
+        revision: This is the revision of the last change or of the last `compact`. A new cluster has revision 1.
         compacted: The database can lack changes up to this revision, because of `compact`.
-        current: Each key that still exists has its last version.
+        last: Each key has its last version. After `compact`, a deleted key can be missing here.
         history: This set has each version that the database still stores.
     """
 
     revision: int
     compacted: int
-    current: dict[bytes, Version]
+    last: dict[bytes, Version]
     history: set[tuple[bytes, Version]]
+
+    @property
+    def existing(self) -> int:
+        """Return the number of keys that aren't deleted."""
+        return sum(it.value_hash is not None for it in self.last.values())
+
+    def value_hash(self, key: bytes) -> int | None:
+        """Return the hash of the key's current value, or None if the key doesn't exist."""
+        return self.last[key].value_hash if key in self.last else None
 
 
 def database_in(path: Path) -> Path:
-    """Return the database of a data directory. Return any other path unchanged."""
-    return path / "member/snap/db" if path.is_dir() else path
+    """Return the database in a data directory, or in its folder `member` or `snap`. Return other paths unchanged."""
+    files = [path / it for it in ("member/snap/db", "snap/db", "db")]
+    return next((it for it in files if it.is_file()), files[0] if path.is_dir() else path)
 
 
 def read_database(path: Path) -> Database:
@@ -120,29 +130,28 @@ def read_keys(path: Path) -> Keys:
     with _opened(path) as pages:
         facts = dict(pages.bucket(dict(pages.items(pages.root))[b"meta"]))
         (compacted,) = _REVISION.unpack_from(facts.get(b"scheduledCompactRev", bytes(8)))
-        last: dict[bytes, Version | None] = {}
-        revision, history = compacted, set()
+        last: dict[bytes, Version] = {}
+        revision, history = max(compacted, 1), set()
         for change in _changes(pages):
             revision = max(revision, change.revision)
-            last.setdefault(change.key, change.version)
-            if change.version:
+            if change.key:  # `--bump-revision` stores a change without a key.
+                last.setdefault(change.key, change.version)
                 history.add((change.key, change.version))
-        return Keys(revision, compacted, {key: it for key, it in last.items() if it}, history)
+        return Keys(revision, compacted, last, history)
 
 
 def read_changes(path: Path, versions: dict[bytes, Version]) -> list[Change]:
     """Return the changes that have made these versions of keys, the oldest one first."""
     with _opened(path) as pages:
-        return [it for it in _changes(pages) if it.version and it.version == versions.get(it.key)][::-1]
+        return [it for it in _changes(pages) if it.version == versions.get(it.key)][::-1]
 
 
 def _changes(pages: _Pages) -> Iterator[Change]:
     """Yield the changes of keys, the newest one first."""
     for place, data in pages.bucket(dict(pages.items(pages.root))[b"key"]):
         fields, (revision,) = message(data), _REVISION.unpack_from(place)
-        key, value = octets(fields, 1), octets(fields, 5)
-        is_put = key and not place[_PLACE_BYTES:]  # `--bump-revision` stores a change without a key.
-        yield Change(revision, key, value if is_put else None, has_lease=bool(integer(fields, 6)))
+        value = None if place[_PLACE_BYTES:] else octets(fields, 5)
+        yield Change(revision, octets(fields, 1), value, has_lease=bool(integer(fields, 6)))
 
 
 @contextmanager
@@ -161,11 +170,11 @@ def _opened(path: Path) -> Iterator[_Pages]:
 
 def _check_hash(file: BinaryIO, size: int) -> None:
     """Raise a ValueError if a backup is damaged. A backup ends with its SHA-256, but a node's database doesn't."""
-    if size % _PAGE_SIZES[0] == _HASH_BYTES:
+    if rest := size % _PAGE_SIZES[0]:
         digest = hashlib.sha256()
         for left in range(size - _HASH_BYTES, 0, -_MOST_BYTES):
             digest.update(file.read(min(left, _MOST_BYTES)))
-        if digest.digest() != file.read():
+        if rest != _HASH_BYTES or digest.digest() != file.read():
             raise ValueError
 
 
@@ -189,19 +198,26 @@ class _Pages:
     def _page(self, number: int) -> bytes:
         self._file.seek(number * self._size)
         page = self._file.read(self._size)
-        return page + self._file.read(min(_HEADER.unpack_from(page)[2] * self._size, _MOST_BYTES))
+        own_number, flags, _, more_pages = _HEADER.unpack_from(page)
+        if own_number != number or flags not in (_IS_BRANCH, _IS_LEAF):
+            raise ValueError
+        return page + self._file.read(min(more_pages * self._size, _MOST_BYTES))
 
     def bucket(self, value: bytes) -> Iterator[tuple[bytes, bytes]]:
         """Yield a bucket's keys and values. A small bucket has its page inside `value`."""
         (root,) = _BUCKET.unpack_from(value)
         return self.items(self._page(root) if root else value[_BUCKET.size :])
 
-    def items(self, page: bytes) -> Iterator[tuple[bytes, bytes]]:
+    def items(self, page: bytes, seen: set[int] | None = None) -> Iterator[tuple[bytes, bytes]]:
         """Yield the keys and values in the tree that begins at this page, from the last key to the first."""
-        flags, count, _ = _HEADER.unpack_from(page)
+        number, flags, count, _ = _HEADER.unpack_from(page)
+        seen = seen or set()
+        if number in seen:  # In a damaged file, a few pages can form a tree without an end.
+            raise ValueError
+        seen.add(number)
         for at in reversed(range(_HEADER.size, _HEADER.size + count * _LEAF.size, _LEAF.size)):
             if flags & _IS_BRANCH:
-                yield from self.items(self._page(*_BRANCH.unpack_from(page, at)))
+                yield from self.items(self._page(*_BRANCH.unpack_from(page, at)), seen)
             else:
                 distance, key_bytes, value_bytes = _LEAF.unpack_from(page, at)
                 middle = at + distance + key_bytes

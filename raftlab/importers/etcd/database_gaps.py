@@ -13,44 +13,36 @@ from raftlab.importers.etcd.database import Keys, Version
 
 
 class Gap(NamedTuple):
-    """The database `file` lacks the current values of `keys` in the database `other`. The oldest key comes first.
+    """The database `file` doesn't have the last change of these `keys` in `other`. The oldest change comes first.
 
-    With `can_be_deleted`, clients can have deleted these keys later: `compact` removes each sign of that.
+    Without `is_proven`, clients can have changed or deleted the keys later: `compact` removes each sign of that.
     """
 
     file: Path
     other: Path
     keys: list[bytes]
-    can_be_deleted: bool
+    is_proven: bool
 
 
-def unknown_values(own: Keys, theirs: Keys) -> dict[bytes, Version]:
-    """Return the current values in `theirs` that `own` neither has nor remembers, the oldest one first."""
-    found = {}
-    for key, version in sorted(theirs.current.items(), key=lambda it: it[1].revision):
-        mine = own.current.get(key)
-        if (key, version) not in own.history and not (mine and mine.value_hash == version.value_hash):
-            found[key] = version
-    return found
+def unknown_changes(own: Keys, theirs: Keys) -> dict[bytes, Version]:
+    """Return each last change in `theirs` that `own` doesn't remember, unless the result is the same in both."""
+    changes = sorted(theirs.last.items(), key=lambda it: it[1].revision)
+    return {key: it for key, it in changes if (key, it) not in own.history and own.value_hash(key) != it.value_hash}
 
 
 def gaps_of(file: Path, databases: dict[Path, Keys]) -> list[Gap]:
     """Return what this file lacks, compared with each other database."""
     own, found = databases[file], list[Gap]()
     for other, theirs in databases.items():
-        forgets_changes = own.compacted > theirs.revision
-        lost, deleted = [], []
-        for key in unknown_values(own, theirs):
-            mine = own.current.get(key)
-            if forgets_changes and not mine:
-                deleted.append(key)
-            elif not (forgets_changes and mine and mine.revision > theirs.revision):
-                lost.append(key)  # Otherwise, a client has changed the key, and `compact` has removed the old value.
-        found += (it for it in (Gap(file, other, lost, False), Gap(file, other, deleted, True)) if it.keys)
+        lost, unsure = list[bytes](), list[bytes]()
+        for key in unknown_changes(own, theirs):
+            can_be_newer = key not in own.last or own.last[key].revision > theirs.revision
+            (unsure if can_be_newer and own.compacted > theirs.revision else lost).append(key)
+        found += (it for it in (Gap(file, other, lost, True), Gap(file, other, unsure, False)) if it.keys)
     return found
 
 
 def newest(databases: dict[Path, Keys]) -> Path | None:
-    """Return the file with the highest revision among those that lack nothing for sure. Return None if each does."""
-    complete = [it for it in databases if all(gap.can_be_deleted for gap in gaps_of(it, databases))]
+    """Return the file with the highest revision among those without a proven gap. Return None if each file has one."""
+    complete = [it for it in databases if not any(gap.is_proven for gap in gaps_of(it, databases))]
     return max(complete, key=lambda it: databases[it].revision, default=None)

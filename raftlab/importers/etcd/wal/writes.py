@@ -31,6 +31,8 @@ _ACTIVATE, _DEACTIVATE = b"\x08\x01", b"\x08\x02"
 _NO_SPACE: Final = 1
 """This is the number of the alarm NOSPACE."""
 _LONGEST_ARGUMENT: Final = 4096
+_LONGEST_KEY: Final = 130_000
+"""Linux refuses an argument of 128 KiB."""
 _FULL_FILE_BYTES: Final = 64_000_000
 """etcd reserves this space for each WAL file. When a file grows beyond it, etcd begins the next file."""
 _MOST_DAMAGED: Final = 100
@@ -370,7 +372,9 @@ def _is_plain(data: bytes) -> bool:
 
 
 def _word(key: bytes) -> str:
-    """Return a key as one word for bash. Return "" if the key has a zero byte, because no argument can have one."""
+    """Return a key as one word for bash. Return "" if the key is too long for an argument, or has a zero byte."""
+    if len(key) > _LONGEST_KEY:
+        return ""
     if _is_plain(key):
         return shlex.quote(key.decode())
     return "" if 0 in key else "$'" + "".join(f"\\x{it:02x}" for it in key) + "'"
