@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Final
 
@@ -52,7 +53,7 @@ def _verdict(databases: dict[Path, Keys]) -> list[str]:
     file = newest(databases)
     if file and not gaps_of(file, databases):
         return [tr("{file} has the newest data.", file=file)]
-    lines = [_gap_words(gaps) for it in databases if (gaps := gaps_of(it, databases))]
+    lines = [_gap_words(gap) for it in databases for gap in _different(gaps_of(it, databases))]
     choose = tr("Restore the file whose data you need most. Keep the other files: you can copy their keys later.")
     if not file:
         return [tr("No file has all the data."), *lines, choose]
@@ -67,9 +68,16 @@ def _verdict(databases: dict[Path, Keys]) -> list[str]:
     ]
 
 
-def _gap_words(gaps: list[Gap]) -> str:
-    """Return a line about the most serious of these gaps."""
-    gap = max(gaps, key=lambda it: (it.is_proven, len(it.keys)))
+def _different(gaps: list[Gap]) -> Iterator[Gap]:
+    """Yield the gaps, the most serious one first. Skip a gap if earlier gaps have all its keys."""
+    named: set[bytes] = set()
+    for gap in sorted(gaps, key=lambda it: (it.is_proven, len(it.keys)), reverse=True):
+        if not named.issuperset(gap.keys):
+            named.update(gap.keys)
+            yield gap
+
+
+def _gap_words(gap: Gap) -> str:
     keys = listed([f"`{printable(it)}`" for it in gap.keys[:_EXAMPLES]])
     return "  " + tr_count(
         "{file} lacks the last change of {count} key in {other}: {keys}.",

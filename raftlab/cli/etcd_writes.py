@@ -11,14 +11,18 @@ from raftlab.cli.help import examples
 from raftlab.cli.options import Number
 from raftlab.cli.output import say, say_note
 from raftlab.language import tr
+lazy from raftlab.importers.etcd.database import database_in, read_keys
 lazy from raftlab.importers.etcd.wal.merging import read_writes
+lazy from raftlab.importers.etcd.wal.missing_writes import missing_writes
 
 _LAST: Final = 20
 
 
 @click.command(
     "writes",
-    epilog=examples("raftlab etcd writes old1 old2 old3 --after backup.db", "raftlab etcd writes old1 --last 100"),
+    epilog=examples(
+        "raftlab etcd writes old1 old2 old3 --after backup.db --not-in now.db", "raftlab etcd writes old1 --last 100"
+    ),
 )
 @click.argument("directories", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="DIR...")
 @click.option(
@@ -28,9 +32,16 @@ _LAST: Final = 20
     help=tr("Print the writes that FILE can lack. FILE is the file that you gave to `snapshot restore`."),
 )
 @click.option(
-    "--last", type=Number(1), metavar="N", help=tr("Print the last N writes. Without --after, the default is 20.")
+    "--not-in",
+    "now",
+    type=click.Path(path_type=Path),
+    metavar="SNAPSHOT",
+    help=tr("Leave out the writes that this new snapshot of your cluster has, and protect the cluster's own changes."),
 )
-def command(directories: tuple[Path, ...], after: Path | None, last: int | None) -> None:
+@click.option(
+    "--last", type=Number(1), metavar="N", help=tr("Print the last N writes. Without other options, the default is 20.")
+)
+def command(directories: tuple[Path, ...], after: Path | None, now: Path | None, last: int | None) -> None:
     """Print the last writes in a WAL as etcdctl commands.
 
     DIR is a node's data directory, or its folder with the .wal files. raftlab skips records with a wrong checksum. A
@@ -43,7 +54,9 @@ def command(directories: tuple[Path, ...], after: Path | None, last: int | None)
     lease, and for a damaged WAL.
     """
     writes, notes = read_writes(directories, after)
-    last = last or (len(writes) if after else _LAST)
+    if now:
+        writes = missing_writes(writes, read_keys(database_in(now)), read_keys(after) if after else None)
+    last = last or (len(writes) if after or now else _LAST)
     if len(writes) > last:
         notes.append(
             tr("raftlab shows the last {last} of {all} writes. For more, use --last", last=last, all=len(writes))
@@ -70,6 +83,6 @@ def command(directories: tuple[Path, ...], after: Path | None, last: int | None)
     for lines in printed:
         say(*lines)
     if not writes:
-        notes.append(tr("the list is empty") if after else tr("raftlab found no writes in this WAL"))
+        notes.append(tr("the list is empty") if after or now else tr("raftlab found no writes in this WAL"))
     for note in notes:
         say_note(note)

@@ -326,10 +326,6 @@ class Evidence:
         lasts = {it.kind: it for it in self.outcomes if it.kind in kinds_with("alarm")}
         return [it for it in lasts.values() if not it.is_back and not self.outcomes[it].works_again]
 
-    def was_restored(self) -> bool:
-        """Return whether a node starts from a restored snapshot. An earlier restore can be missing in the files."""
-        return any(it.restored for it in self.history.all("started"))
-
     def can_have_two_versions(self) -> bool:
         """Return whether two databases or backups can each have keys that the other one lacks."""
         has_lost_data = self.empty_votes() or any(it.kind in kinds_with("loses-data") for it in self.outcomes)

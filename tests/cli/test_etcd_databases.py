@@ -11,6 +11,9 @@ import pytest
 from click.testing import CliRunner, Result
 
 from raftlab.cli import main
+from raftlab.importers.etcd.database import read_keys
+from raftlab.importers.etcd.wal.missing_writes import missing_writes
+from raftlab.importers.etcd.wal.writes import Write
 from tests.importers.test_etcd_database import PAGE, leaf, meta, written
 from tests.importers.wals import octets
 
@@ -117,3 +120,46 @@ def test_the_commands_add_only_keys_that_the_cluster_has_never_had(tmp_path: Pat
     assert re.findall("(?m)^[^#].*", result.stdout) == ["etcdctl put -- y 1", "etcdctl put -- z 2"]
     assert "# a\\x00b = 1\n" in result.stdout
     assert "keys to add: 2. Keys that need your decision: 3" in result.stderr
+
+
+@pytest.mark.parametrize(
+    ("wal", "restored", "now", "expected"),
+    [
+        ("x=1 x=2 y=1", "", "2 x=1", "put x 2, put y 1"),
+        ("x=1 x=2", "", "2 x=1, 3 x=2", ""),
+        ("x=1 x=2", "", "2 x=7", "#own put x 1, #own put x 2"),
+        ("x=1", "", "2 x=1, 3 x", "#own put x 1"),
+        ("x=1 x=2", "", "2 x=1, 3 x=2, 4 x=1", "#own put x 2"),
+        ("x=1 x=2", "", "2 x=2", "#never put x 1"),
+        ("x=1 x=2", "", "2 x=2, 2 compact", ""),
+        ("x=1 x-y", "", "2 y=1", "#never put x 1"),
+        ("x=1 y=1 x-z", "", "2 x=1", "#never put y 1, del x z"),
+        ("x=1 x-z y=1", "", "2 x=1, 3 y=1", "#own del x z"),
+        ("x=2 y=2 w-x", "2 w=1, 3 x=1, 4 y=1", "2 w=1, 3 x=1, 4 y=1, 5 y=7", "put x 2, #own put y 2, del w x"),
+        ("x=2", "2 x=1", "2 x=1, 3 x", "#own put x 2"),
+        ("x=2", "2 x=1", "2 x=1, 3 x=2", ""),
+    ],
+)
+def test_old_writes_never_overwrite_a_change_of_the_cluster(
+    wal: str, restored: str, now: str, expected: str, tmp_path: Path
+) -> None:
+    """A write is "KEY=VALUE", or "FIRST-END" for a deletion. "#own" and "#never" stand for the two warnings."""
+    parts = (re.split(b"([=-])", it.encode()) for it in wal.split())
+    writes = [Write(1, octets(4 if sign == b"=" else 5, octets(1, a) + octets(2, b))) for a, sign, b in parts]
+    write_database(tmp_path / "now", now)
+    write_database(tmp_path / "restored", restored)
+    cluster, file = (read_keys(tmp_path / it / "member/snap/db") for it in ("now", "restored"))
+
+    found = missing_writes(writes, cluster, file if restored else None)
+
+    text = ", ".join(" ".join(it.lines()[1:]) for it in found)
+    assert (
+        re.sub(r"# The cluster has (?:its )?(\w+)[^#]*#", r"#\1", text).replace("etcdctl ", "").replace("-- ", "")
+        == expected
+    )
+
+
+def test_each_loss_of_a_file_is_named(tmp_path: Path) -> None:
+    text = words(compared(tmp_path, a="2 x=1", b="2 y=1, 3 z=1", c="2 w=1", d="2 y=1"), tmp_path)
+
+    assert re.findall(r"a lacks [\w ]+ in (\w)", text) == ["b", "c"]

@@ -522,8 +522,8 @@ def test_the_main_advice_removes_a_voter_that_never_answers(outage: str, is_advi
     ("name", "numbers"),
     [
         ("forcenew-35", "1 2 3 4 5a 5b 6 7 8"),
-        ("torn-35", "1 2 3a 3b 4 5 6 7 8 9 10"),
-        ("addstop-35", "1 2 3 4 5 6 7 8 9 10"),
+        ("torn-35", "1 2 3a 3b 4 5 6 7 8 9 10 11"),
+        ("addstop-35", "1 2 3 4 5 6 7 8 9 10 11"),
     ],
 )
 def test_alternatives_share_one_number(name: str, numbers: str) -> None:

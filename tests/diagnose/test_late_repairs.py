@@ -137,13 +137,6 @@ def test_a_cluster_with_a_leader_gets_only_one_step_for_the_rebuild(name: str, t
     assert "snapshot restore" in said(logs, "--all-steps")
 
 
-def test_the_quick_rebuild_is_one_step() -> None:
-    actions = diagnosed(OUTAGES.parent / "during-repairs" / "zeroed-databases").findings[0].do_first
-
-    (move,) = (it for it in actions if "`member/snap` away on" in it.text)
-    assert "start the nodes together" in move.text
-
-
 @pytest.mark.parametrize(("port", "is_down"), [(1, True), (2, False)])
 def test_a_refusal_shows_a_stop_only_at_the_port_where_the_node_listens(
     port: int, is_down: bool, tmp_path: Path

@@ -59,18 +59,11 @@ def test_a_majority_that_is_still_down_comes_before_a_new_database(tmp_path: Pat
     assert findings[0].place_of("prepare-rebuild") is not None
 
 
-@pytest.mark.parametrize(
-    ("folder", "warning", "count"),
-    [
-        ("two-damaged-databases", "ever restored this cluster.*nodes together", 1),
-        ("restored-then-damaged", "the files show a restore.*Don't start the nodes together", 1),
-    ],
-)
-def test_a_rebuild_keeps_the_last_database_with_the_restored_keys(folder: str, warning: str, count: int) -> None:
-    steps = [it for it in answer(folder).splitlines() if "nodes together" in it]
+@pytest.mark.parametrize("folder", ["two-damaged-databases", "restored-then-damaged"])
+def test_a_rebuild_keeps_the_last_database_with_the_restored_keys(folder: str) -> None:
+    (line,) = (it for it in answer(folder).splitlines() if "nodes together" in it)
 
-    assert [bool(re.search(warning, it)) for it in steps] == [True] * count
-    assert re.search("Risk: .*overwrite (the last database with )?these keys", answer(folder))
+    assert re.search("Risk: don't start the nodes together.*overwrite the last copy of your old keys", line)
     assert re.search("raftlab etcd databases.*each copy of a data directory", answer(folder), re.DOTALL)
 
 

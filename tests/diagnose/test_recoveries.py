@@ -162,7 +162,7 @@ REBUILD = "copy each node's data.*one node at a time.*etcd databases.*--skip-has
         ("corrupt-majority", "compare the values.*member remove", "remove the node with the different hash"),
         (
             "two-databases",
-            "` away.*nodes together.*oldest unchanged keys.*one node at a time",
+            "` away.*one node at a time",
             "applies the committed|never restored",
         ),
         ("empty-voter", "first: Copy the old data.*n1 and n2.*keys.sh.*member remove", "mount, restart|that ended"),
@@ -185,8 +185,8 @@ REBUILD = "copy each node's data.*one node at a time.*etcd databases.*--skip-has
         ("database-and-wal", "move `member/snap` away on n1[.]", "each node with a bad database"),
         ("two-backups", "most nodes have the wrong values", "Repair n1, n2 and n3"),
         ("short-databases", "`member/snap` away on n1 and n2.*nodes together", "Start n1 and n2"),
-        ("stale-survivor", "shows no keys for a node.*etcd databases.*restore DB", "restore FILE"),
-        ("stale-survivor", "Then run this node alone once more", "two steps|nodes together"),
+        ("stale-survivor", "etcd databases.*shows no keys for a node.*restore DB", "restore FILE"),
+        ("stale-survivor", "Do this only once for each node", "two steps"),
         ("hanging-starts", "n2 and n3 began to start.*n3 tries to start.*directories are empty", "are down"),
         ("hanging-starts", "first: Check whether n2 and n3 hang", "or earlier. Too few|Start n2|Enough nodes ran"),
         ("rolled-back", "database can lack the last confirmed writes", "one at a time"),
@@ -200,7 +200,7 @@ REBUILD = "copy each node's data.*one node at a time.*etcd databases.*--skip-has
         ("restored-after-empty-starts", "^n1 and n2 could not start", "empty cluster|still on n3"),
         ("forced-behind", "When n1 started, its commit index was higher than n3", "perhaps n3 doesn't have"),
         ("forced-behind", "keys.sh.*old WAL of every node.*writes OLD_DIR.*hashkv", "before the restore. If"),
-        ("rolled-back", "keys.sh.*writes in the old WALs", "version that you have restored"),
+        ("rolled-back", "keys.sh.*only the old WALs have", "version that you have restored"),
         ("forced-after-crash", "n2 crashed or was killed", "n3 replaced it|n3 was the leader"),
         ("both-forced", "remove this flag.*snapshot restore DB", "restore FILE"),
         (

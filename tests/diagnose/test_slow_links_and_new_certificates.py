@@ -1,7 +1,10 @@
 """The answer is true and complete if the network is slow for a while, or if a node restarts with a wrong key pair."""
 
 import json
+import re
 from pathlib import Path
+
+import pytest
 
 from raftlab.diagnose import as_text
 from tests.diagnose.test_outages import OUTAGES, diagnosed
@@ -108,3 +111,16 @@ def test_a_later_error_of_a_certificate_ends_the_earlier_one() -> None:
     assert (active.kind, earlier.kind) == ("certificate-early", "certificate-expired")
     assert "no sign" not in earlier.effect
     assert [it.needs_nothing for it in earlier.do_first] == [True]
+
+
+@pytest.mark.parametrize(
+    ("more", "is_left_behind"),
+    [("27 b leads 3; 27 c follows b 3", True), ("27 b asks 3", False), ("27 c follows b 3; 40 b REFUSES c", False)],
+)
+def test_a_node_has_the_old_ca_only_if_the_others_work(more: str, is_left_behind: bool, tmp_path: Path) -> None:
+    restarts = "10 c stops; 11 c starts 2; 20 b stops; 21 b starts 2"
+    outage = f"healthy; {restarts}; {more}; 41 a REFUSES b; 41 a REFUSES c; 42 bc REFUSES a"
+    error = r"gets-error \1 x509: certificate signed by unknown authority"
+    write_logs(re.sub(r"REFUSES (\w)", error, outage), tmp_path / "logs")
+
+    assert ("old-ca" in [it.kind for it in diagnosed(tmp_path / "logs").findings]) == is_left_behind

@@ -82,7 +82,7 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
         ("open-files", "If you have raised the limit, restart n1."),
         ("new-addresses", "Before, the value was `http://127.0.0.1:2319"),
         ("new-databases-never-restored", "1b. If the cluster has a leader and a node's data is gone, remove"),
-        ("no-databases", "move its `member/snap` away, unless you have already done so"),
+        ("no-databases", "Do this only once for each node"),
         ("two-damaged-wals", "Do this first: Rebuild the cluster"),
         ("two-damaged-wals", "n1 tries to start. So it was probably not running before. Without n1"),
         ("../outages/nowals-35", "Keep all nodes stopped."),
@@ -140,7 +140,7 @@ def test_a_restored_node_with_the_old_keys_needs_no_second_restore() -> None:
 
 
 def test_the_advice_names_the_wal_that_can_mix_two_versions_of_the_data() -> None:
-    assert "Be careful with the WAL of n2." in as_text(diagnosed(OUTAGES / "emptyrepair-35"), 900)
+    assert "Be careful with the WAL of n2:" in as_text(diagnosed(OUTAGES / "emptyrepair-35"), 900)
 
 
 def test_if_several_nodes_have_wrong_values_the_advice_restores_them_and_removes_the_alarm() -> None:
@@ -168,7 +168,7 @@ def test_the_advice_checks_a_silent_process_only_once() -> None:
 
 
 def test_the_way_to_repeat_the_writes_has_its_own_line() -> None:
-    assert re.search(r"`--last 100000`.*\n +Save the commands in `writes.sh`", answer("no-databases"))
+    assert re.search(r"leave out `--after DB`.*\n.*\n +To run the commands", answer("no-databases"))
 
 
 @pytest.mark.parametrize("words", ["has been compacted", "PreVote", "lost its role", "log was behind"])

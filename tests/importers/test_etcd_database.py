@@ -283,3 +283,14 @@ def test_a_write_stays_a_comment_while_an_alarm_can_be_on(logs, has_alarm, is_ma
     writes, _ = read_writes([tmp_path / str(it) for it in range(len(logs))], file)
 
     assert writes[-1].alarm_can_refuse == is_marked
+
+
+@pytest.mark.parametrize(("auth", "is_comment"), [(b"\0", False), (b"\1", True), (None, True)])
+def test_a_user_can_come_from_a_certificate(auth: bytes | None, is_comment: bool, tmp_path: Path) -> None:
+    wal = Writer()
+    wal.entry(1, 1, octets(4, octets(1, b"k")) + octets(100, octets(2, b"alice")))
+    wal.write(tmp_path / "wal")
+    if auth:
+        written(tmp_path, meta(8, 2), meta(9, 2), buckets(1, auth=auth))
+
+    assert [it.needs_rights for it in read_writes([tmp_path], None)[0]] == [is_comment]

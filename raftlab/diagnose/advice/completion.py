@@ -157,7 +157,7 @@ def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Find
         return main  # The advice about the other cluster must stay visible, and that cluster can be the repair.
     if not is_lost or has_disks or has_other_cause or needs_only_starts or is_offered:
         return main
-    values = {"two_versions": known.can_have_two_versions(), "was_restored": known.was_restored()}
+    values = {"two_versions": known.can_have_two_versions()}
     rebuild = fitting(known, known.system.advice.get("disks-lost", ()), values)
     return replace(main, do_first=(*main.do_first, *(replace(it, is_last_resort=not is_shared) for it in rebuild)))
 

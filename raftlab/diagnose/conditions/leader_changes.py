@@ -49,6 +49,8 @@ def term_comes_from_lost_elections(case: Case) -> bool:
     A leader also sees a higher term in each normal election: in a vote request, or in a message of the winner.
     """
     history, sign = case.history, case.first
+    if (own_win := history.last("leads", case.node, end_us=sign.at_us)) and own_win.term == sign.term:
+        return False  # The node can have won this term in an earlier cluster.
     leader, new = history.leaders_around(sign)
     election = election_before(history, new) if new else None
     # An election that begins after the leader has stepped down can't be the cause.

@@ -92,6 +92,7 @@ signs:
     - '^fatal: …(?P<error>(failed to (recover (v3|from snap)|repair WAL)|recovering backend from|freepages|invalid (freelist )?page).*)'
     - '^fatal: (?=.*(?P<database>member/snap/db)\b(?!\.)|)…(?P<error>(invalid database|checksum error|file size too small|page \d+ already freed|page expected to be).*)'
     - '^fatal: …(?P<error>cannot use none as id)'
+    - '^fatal: (?P<error>(?P<wal>proto): .*)'
   inconsistent-data:
     - '^fatal: …(?P<error>unexpected (smaller revision|empty keyIndex|committed entry index|leader snapshot)|on empty keyIndex)'
     - '^fatal: …(?P<error>range (failed to|cannot) find rev\w*|failed to find a bucket|bucket \S+ does not exist)'
@@ -230,7 +231,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       purpose: check-keys
       skips_through: new-cluster
       reason: OLD_KEY is one of the last keys that clients created before the trouble. If the old keys are there, let only the restored nodes run. Keep the data directories of the other nodes.
-    - text: "{?!later_restore}Check whether somebody has already repaired the cluster. In that case, skip the next steps, because they can delete data."
+    - text: "{?!later_restore}Check whether somebody has already repaired the cluster. If it is healthy, and has your oldest and your newest keys, skip the next steps: they can delete data."
       command: etcdctl endpoint health --cluster; etcdctl alarm list
       reason: Without a leader, these commands can fail with `context deadline exceeded`. A node can be healthy and still have wrong data. So also read a few important keys from each node.
   crashed: &on-purpose [{text: "Open this run with `raftlab debug`, and press `f` to go to the next fault.", reason: A command in `raftlab etcd up` caused this fault.}]
@@ -316,22 +317,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   # After a crash, the database can be behind the WAL's commit index, or ahead of it. A short start repairs the first case.
   # In the second case, `--force-new-cluster` gives the added nodes different data. So we restore the database instead.
   rebuild:
-    - text: "{?was_restored}If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
+    - text: "If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
       reason: "At the next start, etcd makes a new database if the WAL still has all entries. This database lacks the keys of any earlier restore."
-    - text: "{?!was_restored}If you rebuild the cluster, first move `member/snap` away on {with_bad_database}. After that, there is a quick way that needs no snapshot. Use it only if you know that nobody has ever restored this cluster. Otherwise go to the next step. For the quick way, start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
-      wipes: true
-      skips_through: restart-watchers
-      command: etcdctl endpoint hashkv --cluster
-      risk: "Risk: after a restore, a new database lacks the restored keys. A leader can send this database to another node, and overwrite the last database with these keys. Also, a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
-      reason: "At the next start, etcd makes a new database if the WAL still has all entries. For a node that is down, the command prints an error. This error doesn't count as a failed check."
     - text: "If you rebuild the cluster, bring each node's database up to date. For this, start one node at a time, and stop it after 10 s."
       wipes: true
       reason: |-
         Use the node's old data and usual flags. Don't force a new cluster.
         Don't start a node without `.wal` files: it can look healthy, but lack entries.
-        If the next step shows no keys for a node, move its `member/snap` away, unless you have already done so. Then run this node alone once more.
-      risk: "{?was_restored}Risk: the files show a restore, so a new database from a WAL can lack the restored keys. Don't start the nodes together, because a leader's new database can overwrite these keys."
+      risk: "Risk: don't start the nodes together. A leader with a new database can overwrite the last copy of your old keys."
     - &choose-file  # Every rebuild chooses its file with this step. The nodes must be down, or their files can change.
       - &compare-files
         text: "{?!two_versions}For a rebuild, choose the file with the newest data. This command finds it."
@@ -340,6 +334,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - <<: *compare-files
         text: "{?two_versions}For a rebuild, choose the file with the data that you need most. This command shows what each file lacks. If you also need keys from other files, a later step adds them."
         risk: "Risk: if a node has followed the leader of another cluster, its database can mix the data of both clusters. Choose such a database only if no other file has your keys. Keep all files."
+    - text: "If this command shows no keys for a node that has `.wal` files, move the node's `member/snap` away. Run this node alone for 10 s, and compare again."
+      wipes: true
+      reason: Do this only once for each node.
     - &restore-chosen
       - text: "If you have chosen a file, restore each node from it. DB is this file. For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage."
         wipes: true
@@ -357,23 +354,32 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           etcdctl --endpoints=CLIENT_URL snapshot save now.db
           raftlab etcd keys OTHER_DATA --not-in now.db > keys.sh
         risk: "Risk: `keys.sh` can bring back keys that clients have deleted. So read it, and delete the lines that you don't want."
-        reason: "Here, CLIENT_URL must belong to the repaired cluster. OTHER_DATA is a backup, a snapshot or an old data directory. To add the keys, run `ETCDCTL_ENDPOINTS=CLIENT_URL bash -e keys.sh`. From the snapshot until then, clients must not write."
+        reason: "Here, CLIENT_URL must belong to the repaired cluster. OTHER_DATA is a backup, a snapshot or an old data directory. To run the commands, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex keys.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`. From the snapshot until this run, clients must not write."
       - &repeat-writes  # These writes can be newer than the copied keys, so they come later.
         - &newer-writes
-          text: "{?!two_versions}If you have restored the cluster and still have an old WAL, list the writes that the restored file can lack. Read the commands, and run them in their order."
+          text: "{?!two_versions}If you have restored the cluster and still have an old WAL, repeat the writes that the cluster lacks."
           wipes: true
           purpose: repeat-writes
-          command: raftlab etcd writes OLD_DIR --after DB
-          risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And a write can overwrite or delete a value that you need."
-          reason: "If the old cluster was restored after you saved DB, use `--last 100000` instead of `--after`. In that case, leave out the writes that the cluster already has.\nSave the commands in `writes.sh`, and read raftlab's notes. Lines that begin with `#` don't run, but they can be confirmed writes. So check these lines, and remove the `#` before each command that you need. Leave out the keys that clients have changed since the restore, and any mistake that you wanted to undo. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`. This method doesn't suit Kubernetes, because raftlab prints its transactions only as comments."
+          command: |-
+            etcdctl --endpoints=CLIENT_URL snapshot save now.db
+            raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
+          risk: "Risk: `writes.sh` can repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
+          reason: |-
+            If the old cluster was restored after you saved DB, leave out `--after DB`.
+            Lines that begin with `#` don't run, but they can be confirmed writes. Remove the `#` before each command that you need. Kubernetes writes only transactions, and all of these are such lines.
+            To run the commands, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`. From the snapshot until this run, clients must not write.
         - &last-writes
           <<: *newer-writes
-          text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
-          command: raftlab etcd writes OLD_DIR --last 100000
-          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them."
-          reason: Each WAL can have confirmed writes that no database has. If raftlab says that the WALs differ, run the command once for each directory. Save the commands in `writes.sh`. Lines that begin with `#` don't run, but they can be confirmed writes. So check these lines, and remove the `#` before each command that you need. Delete each write that the cluster already has, and each write whose key has a newer value. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
+          text: "{?two_versions}{?!joins}If you have restored or added nodes, repeat the writes that only the old WALs have."
+          command: |-
+            etcdctl --endpoints=CLIENT_URL snapshot save now.db
+            raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
+          reason: |-
+            Each WAL can have confirmed writes that no database has. If raftlab says that the WALs differ, do this step for one directory at a time.
+            Lines that begin with `#` don't run, but they can be confirmed writes. Remove the `#` before each command that you need. If two clusters have changed the same key, only your clients know which value is right.
+            To run the commands, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`. From the snapshot until this run, clients must not write.
         - <<: *last-writes
-          text: "If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Be careful with the WAL of {joins}. This node has followed the new leader, which lacked the old data."
+          text: "If you have restored or added nodes, repeat the writes that only the old WALs have. Be careful with the WAL of {joins}: it can mix the writes of both clusters."
       - text: "If you have kept the restored cluster of {later_restore}, add each node that this cluster lacks."
         wipes: true
         purpose: add-node
@@ -555,7 +561,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - *repair
   damaged-files:
     - &copy {text: "{?!rebuild_is_certain}Copy the data directory of {node} to a safe place.", command: "cp -a {data_dir} BACKUP_DIR"}
-    - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, put the file back while {node} isn't running. If {node} can start then, skip the next steps."
+    - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, put the file back while {node} isn't running. If all nodes can run then, skip the next steps."
       stops: [node]
       reason: You can overwrite the empty `db` that etcd has made in its place.
     - text: "{?!behind}{?!bad_sum}{?!bad_length}{?!database}Check whether somebody has moved or deleted files from {node}'s folders `member/snap` and `member/wal`. If you find these files, put them back and start {node}."
@@ -587,7 +593,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         risk: *keep-the-copy
         reason: If the database is damaged too, restore your newest backup instead, without `--skip-hash-check`.
       - <<: *newer-writes
-        text: "{?is_damaged_alone}If you have restored {node}, list the writes that the restored file can lack. Read the commands, and run them in their order. Then start the clients."
+        text: "{?is_damaged_alone}If you have restored {node}, repeat the writes that it lacks. Then start the clients."
       - <<: *watchers
         text: "{?is_damaged_alone}If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver."
     - text: "{?!wal}When the cluster works again, check your newest keys, and the oldest keys that no client has changed."
@@ -783,7 +789,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   learner-missing:
     - text: "Start {node} with the settings that `etcdctl member add` printed. Or remove {node} from the cluster."
   restore-mistake:
-    - text: "If the other nodes are a healthy majority, don't restore a snapshot. Stop {node}, remove it from their cluster, and add it again."
+    - text: "If the other nodes are a healthy majority, keep their cluster. Stop {node}, remove it from their cluster, and add it again."
       wipes: true
       purpose: add-node
       risk: "Risk: if clients have written to {node} since its restore, the other nodes lack these writes. Keep {node}'s data directory, so that you can repeat these writes. Until {node} runs again, another failure can stop the cluster."
@@ -935,7 +941,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *put-keys
       text: "{?!only_one}Copy the missing keys from the other clusters to the repaired cluster. Do this for one cluster at a time."
     - <<: *last-writes
-      text: "{?!was_alone}`--force-new-cluster` can drop confirmed writes. The steps above don't always bring them back. So list the last writes in the old WAL of every node. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
+      text: "{?!was_alone}`--force-new-cluster` can drop confirmed writes. The steps above don't always bring them back. So repeat the missing writes from the old WAL of every node."
     - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later."
       reason: When {node} formed its own cluster, it had only its own data. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes. To find them, run `raftlab etcd writes . --last 100000` in each data directory and each copy.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
@@ -1294,7 +1300,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       purpose: choose-cluster
       reason: If you keep the old cluster, skip the next steps.
     - <<: *newer-writes
-      text: The restored data can lack the last confirmed writes. So list the writes that the restored file can lack. Read the commands, and run them in their order. If possible, do this before you start the clients.
+      text: The restored data can lack the last confirmed writes. So repeat the writes that the cluster lacks. If possible, do this before you start the clients.
       wipes: false
     - <<: *same-hashes
       text: "{?several}Check that all nodes have the same hash. Then start the clients."

@@ -82,11 +82,6 @@ class DataFacts:
         return self._case.node in self._empty_voters
 
     @property
-    def was_restored(self) -> bool:
-        """The files show a restore. A database that etcd makes from a WAL lacks the restored keys."""
-        return self._known.was_restored()
-
-    @property
     def can_be_split(self) -> bool:
         """Separate clusters can run at the end of the files. A healthy leader can be silent for a long time."""
         return bool(self._known.ending.sides) and not self._history.shutdown

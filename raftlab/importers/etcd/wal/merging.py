@@ -9,14 +9,11 @@ from pathlib import Path
 from typing import Final, Literal
 
 from raftlab.core.errors import RaftlabError
-from raftlab.importers.etcd.database import Database, read_database
+from raftlab.importers.etcd.database import Database, database_in, read_database
 from raftlab.importers.etcd.wal.writes import AlarmChange, Wal, Write, wal_files
 from raftlab.language import tr
 
-_WITHOUT_AFTER: Final = tr(
-    "In that case, use `--last 100000` instead of `--after`. "
-    "Then delete the writes that the cluster already has, because they can overwrite newer values"
-)
+_WITHOUT_AFTER: Final = tr("In that case, leave out `--after`, and use only `--not-in`")
 
 
 def read_writes(directories: Sequence[Path], after: Path | None) -> tuple[list[Write], list[str]]:
@@ -34,7 +31,7 @@ def read_writes(directories: Sequence[Path], after: Path | None) -> tuple[list[W
                 raise RaftlabError("\n".join([text.format(directory=directory), *file_notes]))
             notes.append(tr("raftlab skips {directory}, because it has no WAL", directory=directory))
             continue
-        wals.append(Wal(segments, checks_rights=bool(database and database.checks_rights)))
+        wals.append(Wal(segments, checks_rights=_checks_rights(database, directory)))
         notes += (f"{directory}: {it}" if len(directories) > 1 else it for it in (*wals[-1].notes, *file_notes))
     writes, gaps = merged_writes(wals, database.last_entry - 1 if database else None, database)
     if not (after and database):
@@ -42,6 +39,14 @@ def read_writes(directories: Sequence[Path], after: Path | None) -> tuple[list[W
     assumed = set() if gaps else _perhaps_confirmed(writes, database, wals)  # A gap can hide a membership change.
     writes = [it._replace(is_above_commit=False, is_assumed=True) if it.entry in assumed else it for it in writes]
     return writes, [*_file_notes(after, database, wals), *notes, *gaps]
+
+
+def _checks_rights(database: Database | None, directory: Path) -> bool | None:
+    """Return whether this database, or else the node's own one, has authentication. Return None if neither exists."""
+    try:
+        return (database or read_database(database_in(directory))).checks_rights
+    except OSError, RaftlabError:
+        return None
 
 
 def _perhaps_confirmed(writes: Sequence[Write], database: Database, wals: Sequence[Wal]) -> set[int]:

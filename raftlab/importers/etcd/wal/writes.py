@@ -18,8 +18,8 @@ from raftlab.language import shown, tr
 
 _V2, _RANGE, _PUT, _DELETE, _TRANSACTION, _REVOKE, _ALARM = 2, 3, 4, 5, 6, 9, 10
 """These are field numbers in etcd's InternalRaftRequest. Inside a transaction, each number is lower by 2."""
-_ID, _HEADER, _AUTH_ENABLE = 1, 100, 1000
-"""The header names the request's user. The request `auth enable` makes etcd check the users' rights."""
+_ID, _HEADER, _AUTH_ENABLE, _AUTH_DISABLE = 1, 100, 1000, 1011
+"""The header names the request's user. etcd checks the users' rights only between `auth enable` and `auth disable`."""
 _LEASE, _KEEPS_VALUE, _KEEPS_LEASE = 3, 5, 6
 """These are field numbers in a PutRequest."""
 _CONDITION: Final = 1
@@ -53,6 +53,7 @@ class Write(NamedTuple):
     With `is_above_commit`, the WAL's commit index is lower than the entry's index. A crash can hide the last commit.
     With `is_assumed`, no WAL shows the commit, but a majority of the voters can have the entry.
     With `alarm_can_refuse`, an alarm that refuses such writes has perhaps been on.
+    `warning` says why the write can do harm in the cluster that will get it.
     """
 
     entry: int
@@ -65,6 +66,7 @@ class Write(NamedTuple):
     is_assumed: bool = False
     alarm_can_refuse: bool = False
     term: int = 0
+    warning: str = ""
 
     def lines(self) -> list[str]:
         """Return lines for a shell: a comment about the entry, and then its commands."""
@@ -85,8 +87,21 @@ class Write(NamedTuple):
     def certain_put(self) -> tuple[bytes, bytes] | None:
         """Return the key and the value if this write is a put that raftlab has no doubts about."""
         _, doubts = self._commands_and_doubts()
-        puts = [] if doubts else messages(message(self.data), _PUT)
-        return (octets(puts[0], 1), octets(puts[0], 2)) if puts else None
+        return None if doubts else self.put()
+
+    def put(self) -> tuple[bytes, bytes] | None:
+        """Return the key and the value if this write is a put."""
+        return self._first_two_fields(_PUT)
+
+    def deleted_range(self) -> tuple[bytes, bytes] | None:
+        """Return the first key and the end of the range if this write is a deletion. For one key, the end is empty."""
+        return self._first_two_fields(_DELETE)
+
+    def _first_two_fields(self, kind: int) -> tuple[bytes, bytes] | None:
+        try:
+            return next(((octets(it, 1), octets(it, 2)) for it in messages(message(self.data), kind)), None)
+        except ValueError:
+            return None
 
     def _commands_and_doubts(self) -> tuple[list[str], list[str]]:
         request = message(self.data)
@@ -98,6 +113,8 @@ class Write(NamedTuple):
 
     def _doubts(self, request: Fields, *, has_commands: bool) -> Iterator[str]:
         """Yield the reasons why a command can do something else than this write did."""
+        if self.warning:
+            yield self.warning
         if self.has_damaged_wal:
             yield tr("This WAL is damaged. So perhaps etcd has never applied this write.")
         if self.is_dropped:
@@ -187,7 +204,8 @@ class Wal:
         can_lack_last_file: Whether the last file is full, so that etcd has probably begun another one.
     """
 
-    def __init__(self, segments: Sequence[Path], *, checks_rights: bool = False) -> None:
+    def __init__(self, segments: Sequence[Path], *, checks_rights: bool | None = None) -> None:
+        """`checks_rights` says whether a database shows authentication. Without a database, it is None."""
         self.writes: list[Write] = []
         self.notes: list[str] = []
         self.checksums: dict[int, int] = {}
@@ -197,7 +215,10 @@ class Wal:
         self.alarm_changes: list[AlarmChange] = []
         self.damaged = 0
         self._certain_up_to = 0  # A crash often damages only the last record. Then the older writes are still certain.
-        self._checks_rights = checks_rights  # After a restore, only the database can show that authentication is on.
+        self._has_database = checks_rights is not None
+        self._checks_rights = bool(
+            checks_rights
+        )  # After a restore, only the database can show that authentication is on.
         self._terms: dict[int, int] = {}
         for record in Frames(segments, skips_damage=True).records():
             self._read(record)
@@ -261,7 +282,9 @@ class Wal:
         term, index, data, request = integer(entry, 2), integer(entry, 3), octets(entry, 4), _readable_request(entry)
         self._last_index, self._terms[index], self.end = index, term, LogEnd(term, index)
         self._certain_up_to = 0  # If an entry follows the damage, a crash is not the only possible cause.
-        self._checks_rights = self._checks_rights or bool(_user(request)) or _AUTH_ENABLE in request
+        # A client's certificate also gives a user's name. So this name is only a hint that authentication is on.
+        is_hint = bool(_user(request)) and not self._has_database
+        self._checks_rights |= is_hint or _AUTH_ENABLE in request or _AUTH_DISABLE in request
         # A client's value can look like a record. So an entry that follows damage must not hide an earlier write.
         if not self.damaged:
             self._replace_from(index, by_membership_entry=bool(integer(entry, 1)))
