@@ -53,7 +53,9 @@ def _verdict(databases: dict[Path, Keys]) -> list[str]:
     file = newest(databases)
     if file and not gaps_of(file, databases):
         return [tr("{file} has the newest data.", file=file)]
-    lines = [_gap_words(gap) for it in databases for gap in _different(gaps_of(it, databases))]
+    # Copies of one database would repeat the same lines.
+    files = [it for it, keys in databases.items() if it == next(name for name in databases if databases[name] == keys)]
+    lines = [_gap_words(gap) for it in files for gap in _different(gaps_of(it, databases))]
     choose = tr("Restore the file whose data you need most. Keep the other files: you can copy their keys later.")
     if not file:
         return [tr("No file has all the data."), *lines, choose]
@@ -80,8 +82,8 @@ def _different(gaps: list[Gap]) -> Iterator[Gap]:
 def _gap_words(gap: Gap) -> str:
     keys = listed([f"`{printable(it)}`" for it in gap.keys[:_EXAMPLES]])
     return "  " + tr_count(
-        "{file} lacks the last change of {count} key in {other}: {keys}.",
-        "{file} lacks the last change of {count} keys in {other}, including {keys}.",
+        "{file} lacks data from {other}. {count} key is missing or different: {keys}.",
+        "{file} lacks data from {other}. {count} keys are missing or different, including {keys}.",
         len(gap.keys),
         file=gap.file,
         other=gap.other,

@@ -130,6 +130,17 @@ class ClusterHistory:
         roles = (self.last(it, node, end_us=end_us) for it in ("follows", "leads"))
         return max(filter(None, roles), key=_TIME, default=None)
 
+    def role_in_higher_term(self, start: Sign) -> Sign | None:
+        """Return the node's role before this start of etcd, if the role's term is higher. Then the data is an old copy.
+
+        A node saves its term within a moment. A start without data, a restore and a second cluster don't count.
+        """
+        role = self.last_with_leader(start.node, start.at_us - SLACK) if self.is_etcd else None
+        if not (role and role.term and start.term and start.term < role.term) or start.has_no_data:
+            return None
+        is_same_run = not self.first("started", start.node, role.at_us, start.at_us - 1)
+        return role if is_same_run and not self.can_be_two_clusters(EVER) else None
+
     def followed_since(self, sign: Sign) -> Sign | None:
         """Return the event since which the sign's node follows the sign's peer. Return None if it doesn't follow it."""
         role = self.last_with_leader(sign.node, sign.at_us)

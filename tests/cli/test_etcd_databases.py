@@ -51,16 +51,16 @@ UNPROVEN = "raftlab can't prove which file is the newest"
     [
         ("2 x=1", "2 x=1, 3 x=2", "a 2 1 b 3 1 b has the newest data.$"),
         ("2 x=1, 3 x", "2 x=1", "a 3 0 b 2 1 a has the newest data.$"),
-        ("2 x=1", "3 x=2, 3 compact", f"{UNPROVEN}.* b lacks the last change of 1 key in a: `x`.* Then choose b"),
+        ("2 x=1", "3 x=2, 3 compact", f"{UNPROVEN}.* b lacks data from a. 1 key .*: `x`.* Then choose b"),
         ("2 x=1, 3 y=1", "2 x=1, 4 compact", f"b 4 1 {UNPROVEN}.* Then choose b"),
         ("2 x=1, 3 y=1", "2 x=1, 3 compact, 4 z=1", "No file has all the data"),
         ("2 x=1, 3 y=1", "2 y=1, 3 y=2, 4 y=1", "a has the newest data.$"),
-        ("2 x=1, 3 y=1", "2 x=1, 3 z=1, 4 z=2", "No file has all the data. a lacks the last change of 1 key in b: `z`"),
+        ("2 x=1, 3 y=1", "2 x=1, 3 z=1, 4 z=2", "No file has all the data. a lacks data from b. 1 key .*: `z`"),
         ("2 x=1, 3 x=2", "2 x=1, 3 x=7, 4 x=8", "No file has all the data"),
         ("2 x=1, 3 x", "2 x=1, 3 y=1", "No file has all the data"),
         ("2 x=1, 3 x=2", "2 x=1, 99 bump, 99 compact", "a 3 1 b 99 1 a has the newest data.$"),
-        ("2 x=1, 3 x=2, 4 y=1, 5 z=1", "2 x=1, 9 w=1, 9 compact", "b lacks the last change of 1 key in a: `x`"),
-        ("2 z=1, 3 \x1b=1, 4 x=1, 5 w=1", "2 v=1", r"4 keys in a, including `z`, `\\x1b` and `x`"),
+        ("2 x=1, 3 x=2, 4 y=1, 5 z=1", "2 x=1, 9 w=1, 9 compact", "b lacks data from a. 1 key .*: `x`"),
+        ("2 z=1, 3 \x1b=1, 4 x=1, 5 w=1", "2 v=1", r"4 keys are missing or different, including `z`, `\\x1b` and `x`"),
     ],
     ids=["changed", "deleted", "changed-and-compacted", "deleted-and-compacted", "compacted-too-early",
          "rebuilt-from-the-wal", "two-clusters", "two-clusters-with-one-key", "two-clusters-and-a-deletion",
@@ -127,23 +127,25 @@ def test_the_commands_add_only_keys_that_the_cluster_has_never_had(tmp_path: Pat
     [
         ("x=1 x=2 y=1", "", "2 x=1", "put x 2, put y 1"),
         ("x=1 x=2", "", "2 x=1, 3 x=2", ""),
-        ("x=1 x=2", "", "2 x=7", "#own put x 1, #own put x 2"),
-        ("x=1", "", "2 x=1, 3 x", "#own put x 1"),
-        ("x=1 x=2", "", "2 x=1, 3 x=2, 4 x=1", "#own put x 2"),
+        ("x=1 x=2", "", "2 x=7", "#another put x 1, #another put x 2"),
+        ("x=1", "", "2 x=1, 3 x", ""),
+        ("x=1 x=2", "", "2 x=1, 3 x", "#another put x 2"),
+        ("x=1 x=2 x=1 x=2", "", "2 x=1, 3 x=2, 4 x=1", "put x 2"),
+        ("x=1 x=2", "", "2 x=1, 3 x=2, 4 x=1", ""),
         ("x=1 x=2", "", "2 x=2", "#never put x 1"),
         ("x=1 x=2", "", "2 x=2, 2 compact", ""),
         ("x=1 x-y", "", "2 y=1", "#never put x 1"),
         ("x=1 y=1 x-z", "", "2 x=1", "#never put y 1, del x z"),
-        ("x=1 x-z y=1", "", "2 x=1, 3 y=1", "#own del x z"),
-        ("x=2 y=2 w-x", "2 w=1, 3 x=1, 4 y=1", "2 w=1, 3 x=1, 4 y=1, 5 y=7", "put x 2, #own put y 2, del w x"),
-        ("x=2", "2 x=1", "2 x=1, 3 x", "#own put x 2"),
+        ("x=1 x-z y=1", "", "2 x=1, 3 y=1", "#another del x z"),
+        ("x=2 y=2 w-x", "2 w=1, 3 x=1, 4 y=1", "2 w=1, 3 x=1, 4 y=1, 5 y=7", "put x 2, #another put y 2, del w x"),
+        ("x=2", "2 x=1", "2 x=1, 3 x", "#another put x 2"),
         ("x=2", "2 x=1", "2 x=1, 3 x=2", ""),
     ],
 )
 def test_old_writes_never_overwrite_a_change_of_the_cluster(
     wal: str, restored: str, now: str, expected: str, tmp_path: Path
 ) -> None:
-    """A write is "KEY=VALUE", or "FIRST-END" for a deletion. "#own" and "#never" stand for the two warnings."""
+    """A write is "KEY=VALUE", or "FIRST-END" for a deletion. "#another" and "#never" stand for the two warnings."""
     parts = (re.split(b"([=-])", it.encode()) for it in wal.split())
     writes = [Write(1, octets(4 if sign == b"=" else 5, octets(1, a) + octets(2, b))) for a, sign, b in parts]
     write_database(tmp_path / "now", now)
@@ -153,13 +155,11 @@ def test_old_writes_never_overwrite_a_change_of_the_cluster(
     found = missing_writes(writes, cluster, file if restored else None)
 
     text = ", ".join(" ".join(it.lines()[1:]) for it in found)
-    assert (
-        re.sub(r"# The cluster has (?:its )?(\w+)[^#]*#", r"#\1", text).replace("etcdctl ", "").replace("-- ", "")
-        == expected
-    )
+    assert re.sub(r"# The cluster has (\w+)[^#]*#", r"#\1", text).replace("etcdctl ", "").replace("-- ", "") == expected
 
 
 def test_each_loss_of_a_file_is_named(tmp_path: Path) -> None:
-    text = words(compared(tmp_path, a="2 x=1", b="2 y=1, 3 z=1", c="2 w=1", d="2 y=1"), tmp_path)
+    text = words(compared(tmp_path, a="2 x=1", b="2 y=1, 3 z=1", c="2 w=1", d="2 y=1", e="2 x=1"), tmp_path)
 
-    assert re.findall(r"a lacks [\w ]+ in (\w)", text) == ["b", "c"]
+    assert re.findall(r"a lacks data from (\w)", text) == ["b", "c"]
+    assert "e lacks" not in text

@@ -104,11 +104,11 @@ def test_wals_that_end_before_the_database_get_a_note(last_entry: int, has_note:
 @pytest.mark.parametrize(
     ("puts", "commit", "node", "answer"),
     [
-        ({19: b"x", 20: b"c"}, 20, 0xA, "this entry's data$"),
-        ({19: b"x", 20: b"c"}, 20, 0xB, "this entry's data$"),  # The node has joined later.
-        ({19: b"c", 20: b"x"}, 20, 0xA, "this entry's data$"),  # A database can lack the data of its last entry.
+        ({19: b"x", 20: b"c"}, 20, 0xA, "from this entry on$"),
+        ({19: b"x", 20: b"c"}, 20, 0xB, "from this entry on$"),  # The node has joined later.
+        ({19: b"c", 20: b"x"}, 20, 0xA, "from this entry on$"),  # A database can lack the data of its last entry.
         ({19: b"a", 20: b"b", 21: b"c"}, 21, 0xA, "doesn't match"),
-        ({19: b"x", 20: b"c", 21: b"cc"}, 21, 0xA, "this entry's data$"),
+        ({19: b"x", 20: b"c", 21: b"cc"}, 21, 0xA, "from this entry on$"),
         ({20: b"a"}, 20, 0xB, "no node in common"),
         ({18: b"a", 20: b"b"}, 20, 0xA, "can't check"),  # Entry 19 is unknown.
         ({19: b"x", 20: b"c", 21: b"c"}, 21, 0xA, "can't check"),

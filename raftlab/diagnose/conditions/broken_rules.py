@@ -18,7 +18,8 @@ def no_data_was_replaced(case: Case) -> bool:
     has_new_id = len({(it.node, it.id) for it in starts}) > len({it.node for it in starts})
     has_new_id = has_new_id or any(it != original_name(it) for it in history.files)
     names: Final = ("wiped", "entries-missing", "forced-new-cluster", "stranger", "other-cluster", "wrong-id")
-    return not (has_new_id or any(it.restored for it in starts) or any(history.first(it) for it in names))
+    has_old_data = any(it.restored or history.role_in_higher_term(it) for it in starts)
+    return not (has_new_id or has_old_data or any(history.first(it) for it in names))
 
 
 def find_second_leader(case: Case) -> bool:

@@ -140,6 +140,25 @@ def _starts_with_more_commits(history: ClusterHistory, election: Sign) -> list[S
     return found
 
 
+def find_rolled_back_majority(case: Case) -> bool:
+    """Find a majority that restarts in an older term than before, and the next win of one of these nodes."""
+    history = case.history
+    roles = {start: role for start in case.signs if (role := history.role_in_higher_term(start))}
+    case.nodes = sorted({it.node for it in roles})
+    if len(case.nodes) < case.majority:
+        return False
+    start = next(iter(roles))
+    win = history.first("leads", start_us=start.at_us)
+    if not win or win.node not in case.nodes:
+        return False
+    case.marks = {"first": win, "before": roles[start], "start_with_old_data": start}
+    case.general.other_voters = [it for it in case.voters if it not in case.nodes]
+    for node in case.general.other_voters:
+        case.mark("joins", history.first("follows", node, win.at_us))
+    case.start_us, case.end_us = start.at_us, history.end_us
+    return True
+
+
 def find_kept_databases(case: Case) -> bool:
     """Find nodes that have lost only their WALs, and then follow a leader that an empty log has helped to elect."""
     history = case.history

@@ -96,7 +96,6 @@ UNREACHED: Final = tr(
 )
 COPY_COUNTS: Final = tr("{copy} is part of this majority, but it uses the ID of {owner}.")
 ALL_RESTORED: Final = tr("{?all_follow}{?all_restored}All voters now form one cluster, with restored data.")
-SAME_TERM: Final = (
-    tr("{?restored}{first} and {second} both led term {term}, because term numbers restart after a restore."),
-    tr("{first} and {second} both led term {term}, but in different clusters. Each cluster counts its own terms."),
+SAME_TERM: Final = tr(
+    "{first} and {second} both led term {term}, but in different clusters. Each cluster counts its own terms."
 )

@@ -18,29 +18,27 @@ def no_longer_leads(history: ClusterHistory, win: Sign) -> bool:
 
 
 class SharedTerm(Struct, frozen=True):
-    """Two nodes have led the same term. `restored` says that the second one was restored from a snapshot before."""
+    """Two nodes have led the same term."""
 
     first: str
     second: str
     term: int | None
-    restored: bool
 
 
 def shared_term(history: ClusterHistory) -> SharedTerm | None:
-    """Return two leaders of one term, if a restore or a second cluster explains them."""
+    """Return two leaders of one term, if a second cluster explains them."""
     firsts = {it.term: it for it in reversed(history.all("leads"))}
     for second in history.all("leads"):
         first = firsts[second.term]
         if first.node == second.node:
             continue
         starts = history.all("started", second.node, first.at_us, second.at_us)
-        restored = any(it.restored for it in starts)
         voters = history.voters(second.node, second.at_us)
         is_apart = (voters and first.node not in voters) or any(it.has_no_data for it in starts)
         ignored = (it for it in history.all("other-cluster") if {it.node, it.peer} == {first.node, second.node})
         forced = (history.first("forced-new-cluster", it.node, end_us=it.at_us) for it in (first, second))
-        if restored or (is_apart and any(ignored)) or any(forced):
-            return SharedTerm(first.node, second.node, second.term, restored)
+        if (is_apart and any(ignored)) or any(forced):
+            return SharedTerm(first.node, second.node, second.term)
     return None
 
 

@@ -323,7 +323,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If you rebuild the cluster, bring each node's database up to date. For this, start one node at a time, and stop it after 10 s."
       wipes: true
       reason: |-
-        Use the node's old data and usual flags. Don't force a new cluster.
+        Use the node's old data and usual flags. Don't force a new cluster. If a damaged node stops at once, go on with the next node.
         Don't start a node without `.wal` files: it can look healthy, but lack entries.
       risk: "Risk: don't start the nodes together. A leader with a new database can overwrite the last copy of your old keys."
     - &choose-file  # Every rebuild chooses its file with this step. The nodes must be down, or their files can change.
@@ -375,7 +375,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
           reason: |-
-            Each WAL can have confirmed writes that no database has. If raftlab says that the WALs differ, do this step for one directory at a time.
+            Each WAL can have confirmed writes that no database has. Do this step for one old cluster at a time. If raftlab says that the WALs differ, give it only one directory at a time.
             Lines that begin with `#` don't run, but they can be confirmed writes. Remove the `#` before each command that you need. If two clusters have changed the same key, only your clients know which value is right.
             To run the commands, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`. From the snapshot until this run, clients must not write.
         - <<: *last-writes
@@ -431,7 +431,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "{?!high_revision}If you haven't got a working cluster with your old keys, stop the nodes that you have started. The next steps rebuild the cluster."
     - &restore [*choose-file, *restore-chosen]
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
-  lost-commits:
+  lost-commits: &lost-commits
     - *keep-stopped
     - *stop-and-copy
     - text: "Stop the clients, and save a snapshot of {first}. Perhaps clients have written new data since {time}."
@@ -445,6 +445,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: cp -a DATA_DIR BACKUP_DIR
       text: "Raft can't merge the versions of the data, so rebuild the cluster. First stop all nodes and clients, and copy each node's data directory. If a node's `--data-dir` or disk has changed, also copy its earlier directory. That directory can have the newest database."
     - *restore
+  rolled-back: *lost-commits
   kept-database:
     - {text: "Stop the clients, and copy each node's data directory.", command: cp -a DATA_DIR BACKUP_DIR}
     - text: Write one test key, and compare the hashes of the nodes. If they are the same, and the cluster has your newest keys, start the clients and skip the next steps.

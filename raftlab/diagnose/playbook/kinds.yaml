@@ -156,13 +156,27 @@ lost-commits:
     vote_request: "{vote_request} asks for votes. Its log ends at entry {vote_request.log_end}."
     start_with_old_data: "{start_with_old_data} starts with data from term {start_with_old_data.term}. Its commit index is {start_with_old_data.commit}."
     joins: *mixes
+rolled-back:
+  traits: [data-can-differ, loses-data]
+  until: unknown
+  sign: started
+  about: cluster
+  when: [find_rolled_back_majority]
+  unless: [lost-commits, empty-majority]
+  headline: "{nodes} restarted with <nodes:an older copy of its|older copies of their> data, and {first} became the leader."
+  effect: "A node that keeps its data never returns to an older term. The cluster can lack confirmed writes, even if all nodes look healthy."
+  steps:
+    first: "{first} leads term {first.term}, with the older data."
+    before: "{before} is in term {before.term}."
+    start_with_old_data: "{start_with_old_data} restarts in term {start_with_old_data.term}."
+    joins: *mixes
 kept-database:
   traits: [data-can-differ, loses-data]
   until: unknown
   sign: wiped
   about: cluster
   when: [find_kept_databases]
-  unless: [empty-majority, lost-commits]
+  unless: [empty-majority, lost-commits, rolled-back]
   headline: "{nodes} started with an empty log, but kept <nodes:its database|their databases>."
   effect: "At {empty_vote.time}, a node with an empty log voted for {empty_vote.peer}. So this leader can lack confirmed writes. A snapshot from the leader can replace the database that a node has kept. Otherwise etcd skips a new entry if its database has already applied this index. So the nodes can have different data, even if all look healthy."
   steps:
@@ -1668,7 +1682,7 @@ first-request-fails:
   sign: started
   each: sign
   when: [find_failed_first_request]
-  unless: [empty-majority, lost-commits, term-won-twice, not-restored, slow-disk, no-space, corrupt-alarm]
+  unless: [empty-majority, lost-commits, rolled-back, term-won-twice, not-restored, slow-disk, no-space, corrupt-alarm]
   headline: "{node} restarted and found a leader, but its first request timed out."
   together: "{nodes} restarted and found a leader, but their first requests timed out."
   steps: {failed: "{failed} logs this message: `{failed.text}`.", first: *restarts, follows: "{node} has a leader again: {follows.peer}."}

@@ -107,9 +107,7 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
             "After you saved this file, the old cluster was perhaps restored, or started without data. {advice}"
         )
         raise RaftlabError(text.format(**facts))
-    text = tr(
-        "the last entry of {file} is entry {index}, so the list begins there. The file usually has this entry's data"
-    )
+    text = tr("{file} ends at entry {index}, so raftlab looks for writes from this entry on")
     notes = [text.format(**facts)]
     if data == "unknown":
         text = tr(
