@@ -24,6 +24,7 @@ from raftlab.core.commands import (
 from raftlab.core.errors import CommandError
 from raftlab.documents.scenario import read_scenario
 from raftlab.scene.cells import CellDrawing
+from raftlab.scene.cells.canvas import CROWN
 from raftlab.scene.cells.places import fewest_lines
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.frames import Drawing
@@ -1018,3 +1019,57 @@ def test_a_useless_restart_of_the_disturbing_node_runs_on_to_its_verdict(command
     assert show.play.verdict.name == "stepped-down"
     # The caption names no term, because n1 can start another election while its answer is on the way.
     assert "n1 answers n3 with a higher term, so n3 steps down." in sentences
+
+
+def solved(lesson: str, step: str) -> LessonShow:
+    """Return a step whose solution has just begun to play."""
+    show = LessonShow(LessonPlay(*open_lesson(lesson), Progress(), step))
+    show.solve()
+    return show
+
+
+def small_pictures(show: LessonShow, height: int) -> list[list[str]]:
+    """Return the lines of each beat's last picture, in a terminal of 80 columns."""
+    story, drawing = show.players[0].show, CellDrawing(80, height, DARK)
+    return [drawing.draw(story.scene(it, story.result_ms(it))).lines() for it in range(len(story.beats))]
+
+
+@pytest.mark.parametrize("step", ["not-started", "two-majorities", "only-one", "exam-replace", "first-change"])
+def test_a_caption_names_the_new_voters_only_when_the_picture_has_them(step: str) -> None:
+    story = solved("single-server-changes", step).players[0].show
+    number, beat = next(it for it in enumerate(story.beats) if it[1].kind == "conf.new")
+
+    assert story.scene(number, story.reading_ms(number)).sentence == "n1 changes its list of voters."
+    assert story.scene(number, story.result_ms(number)).sentence == beat.sentence
+
+
+@pytest.mark.parametrize("height", [10, 11, 12])
+def test_a_crown_is_not_drawn_into_the_line_of_a_partition(height: int) -> None:
+    lines = small_pictures(solved("single-server-changes", "why-at-once"), height)[-1]
+
+    assert sum(CROWN in it for it in lines) == 2
+    assert CROWN not in next(it for it in lines if "no connection" in it)
+    assert any("n3 2" in it for it in lines)
+
+
+def test_a_small_picture_names_both_entries_that_were_applied_at_one_index() -> None:
+    *_, broken, _ = small_pictures(solved("single-server-changes", "two-majorities"), 13)
+
+    assert "“n1, n2, n3, n4, n5” (term 1) as entry 2." in " ".join(it.strip() for it in broken[:2])
+
+
+def test_the_terms_in_the_end_of_a_long_log_all_keep_their_t() -> None:
+    lines = small_pictures(solved("a-real-outage", "exam-operator"), 10)[-1]
+
+    assert " ".join(next(it for it in lines if "n2 3" in it).split()).endswith("t2 x=1 t3 – t3 x=3 t3 -n1")
+
+
+def test_a_caption_says_why_an_answer_has_a_lower_term_than_its_sender() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("a-real-outage"), Progress(), "exam-operator"))
+    for command in (Crash("n1"), Restart("n1"), Heal()):
+        show.finish()
+        show.do(command)
+
+    assert next(it.reason for it in show.players[0].show.beats if it.kind == "down.term") == (
+        "n1 sent this answer when it was still in term 10. A leader can't ignore an answer with a higher term."
+    )

@@ -140,7 +140,6 @@ def test_only_these_sentences_of_the_lessons_are_left_out() -> None:
         'On a small screen, "term 1" becomes `t1` or `1`.',
         "On a small screen, you can see the word `joint` instead.",
         'On a small screen, its label is `(n4)`: the brackets mean "no vote".',
-        "On a small screen, the log shows only the part after `then`, with a ✓ if the condition was true.",
     }
 
 

@@ -16,7 +16,7 @@ from raftlab.tui.learn import LearnScreen
 from raftlab.tui.task import step_parts
 from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import Progress
-from tests.tui.screens import SMALL, given, picture_on, showing, words_in, words_on
+from tests.tui.screens import SMALL, WIDE, given, picture_on, showing, words_in, words_on
 from tests.tui.test_task_keys import screen_at
 
 
@@ -232,7 +232,7 @@ async def test_in_80_columns_each_key_has_a_label(lesson: str, step: int, hints:
         assert {"t retry", "? keys"} <= set(keys)
 
 
-@pytest.mark.parametrize(("demo", "is_shown"), [("lock", False), ("majority", True)])
+@pytest.mark.parametrize(("demo", "is_shown"), [("lock", False), ("majority", True), ("one-node", False)])
 async def test_a_demo_with_revisions_shows_no_commit_index(
     monkeypatch: pytest.MonkeyPatch, demo: str, is_shown: bool
 ) -> None:
@@ -798,3 +798,9 @@ async def test_a_leader_with_the_wrong_rule_does_not_wait_for_its_own_term() -> 
         await pilot.press("enter")
 
         assert "n1 waits until a majority has confirmed entry 2." in words_on(app)
+
+
+@pytest.mark.parametrize("size", [SMALL, WIDE])
+async def test_a_short_transaction_with_a_lease_shows_that_it_had_a_condition(size: tuple[int, int]) -> None:
+    async with showing(lambda: screen_at("uses", 7), size) as (app, _):
+        assert picture_on(app).count("✓lock=alice") + picture_on(app).count("if lock") == 3

@@ -30,8 +30,8 @@ class Demo(NamedTuple):
 
     @property
     def shows_commit_index(self) -> bool:
-        """Return False for the uses of etcd: readers mistake the commit index for their revisions and tokens."""
-        return self.steps.__module__ != uses.__name__
+        """Return False if readers would mistake the commit index for their number of writes, revisions or tokens."""
+        return self.steps.__module__ not in (starting.__name__, uses.__name__)
 
 
 DEMOS: Final = {

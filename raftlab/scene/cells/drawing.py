@@ -15,6 +15,7 @@ from raftlab.scene.cells.painting import Painting
 from raftlab.scene.cells.palette import hue, palette
 from raftlab.scene.cells.places import LEAST_WIDTH, MARGIN, ROOMY, places
 from raftlab.scene.cells.ways import paint_arrows, paint_flights, paint_links
+from raftlab.scene.words import first_sentence_and_rest
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -116,6 +117,10 @@ class CellDrawing:
             reason = flowed[1:]
         elif not roomy and not canvas.is_free(MARGIN, 2, cells(reason[-1]) + 1):
             reason = _fitting(scene.reason, width, 1)
+            cut_sentence = first_sentence_and_rest(scene.reason)[0] if reason[0].endswith("…") else ""
+            if flowed := _flowed(cut_sentence, self.width - after_x, width):
+                canvas.text(after_x, 0, flowed[0], self.palette.muted)
+                reason = flowed[1:]
         for y, line in enumerate(reason, 1):
             canvas.text(reason_x, y, line, self.palette.muted)
         if roomy and scene.progress_terms:

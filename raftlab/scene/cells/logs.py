@@ -175,10 +175,12 @@ def paint_labels_beside_nodes(painting: Painting) -> None:
         return
     places, canvas = painting.places, painting.canvas
     # If a follower's group would cover a crown, all groups end at their first comma.
+    # A leader's or candidate's group also ends there if it would cover the log.
     starts = ((places.follower_x - 1 - cells(it.group), it) for it in painting.picture.rows if it.role == "follower")
     has_room = all(canvas.is_free(x, painting.y[it.name], cells(it.group)) for x, it in starts)
     for row in painting.picture.rows:
-        group = row.group if has_room else re.split("[,，]", row.group)[0]
+        fits = row.role == "follower" or places.message_columns[0] + 1 + cells(row.group) < places.log_x
+        group = row.group if has_room and fits else re.split("[,，]", row.group)[0]
         label, y = group or row.fault, painting.y[row.name]
         x = places.follower_x - 1 - cells(label) if row.role == "follower" else places.message_columns[0] + 1
         if row.group:

@@ -94,16 +94,17 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     leader_width, follower_width = (7, 6) if is_narrow else (9, 7)
     leader_x = MARGIN + (0 if len(picture.columns) > COLUMNS else BAR + gap)  # Many entries leave no room for bars.
     room = width - MARGIN - (leader_x + leader_width + 1) - (follower_width + gap)
-    from_bar, entry_count, entry_width = _share_room(picture, room, is_narrow=is_narrow)
+    high_spacing = None if flat else _high_spacing(picture, height)
+    from_bar, entry_count, entry_width = _share_room(picture, room, is_narrow=is_narrow, is_flat=not high_spacing)
     leader_x -= from_bar
     message_room = min(MOST_MESSAGE_ROOM, room + from_bar - entry_count * entry_width + 1)
     if width < LEAST_WIDTH and fits_half_width(picture, width):
         bar = LEAST_BAR if picture.bars and _has_room_for_bars(picture) else 0
-        from_bar, message_room, flat = BAR - bar, 1, True  # Two clusters side by side must have the same shapes.
+        from_bar, message_room = BAR - bar, 1
+        high_spacing = None  # Two clusters side by side must have the same shapes.
         leader_x, entry_width = MARGIN + (bar + gap if bar else 0), _half_entry_width(picture)
         entry_count = max(1, len({it.index for row in picture.rows for it in row.log}))
     follower_x = leader_x + leader_width + 1 + message_room
-    high_spacing = None if flat else _high_spacing(picture, height)
     ys, cuts = _row_and_cut_lines(picture, high_spacing or _flat_spacing(picture, height))
     return Places(
         width=width,
@@ -145,7 +146,7 @@ def fewest_lines(picture: Picture) -> int:
     return 4 + len(picture.rows) + len(picture.cuts) + 3 * max(0, len(picture.bars) - 1)
 
 
-def _share_room(picture: Picture, room: int, *, is_narrow: bool) -> tuple[int, int, int]:
+def _share_room(picture: Picture, room: int, *, is_narrow: bool, is_flat: bool) -> tuple[int, int, int]:
     """Share `room` columns between the messages and the entries.
 
     Return how many more columns we take from the majority bar, how many entries we show, and the width of each entry.
@@ -154,7 +155,7 @@ def _share_room(picture: Picture, room: int, *, is_narrow: bool) -> tuple[int, i
     from_bar, least_width = 0, _usual_entry_width(picture, for_entries, is_narrow=is_narrow)
     shows_commands = all_entries <= COLUMNS and not picture.only_ends
     if shows_commands and all_entries * least_width > for_entries:
-        from_bar, least_width = _squeeze(picture, for_entries, least_width)
+        from_bar, least_width = _squeeze(picture, for_entries, least_width, is_flat=is_flat)
         room, for_entries = room + from_bar, for_entries + from_bar
     least_count = 2 if room >= 3 * least_width else 1  # We need two entries to show where logs begin to differ.
     count = min(all_entries, max(least_count, for_entries // least_width))
@@ -184,7 +185,7 @@ def _recorded_width(picture: Picture) -> int:
     return max((3 + len(str(it.term)) + min(5, cells(it.text)) for it in entries), default=0)
 
 
-def _squeeze(picture: Picture, for_entries: int, usual_width: int) -> tuple[int, int]:
+def _squeeze(picture: Picture, for_entries: int, usual_width: int, *, is_flat: bool) -> tuple[int, int]:
     """Use the first plan that fits. Return the columns that it takes from the bar, and the width of an entry."""
     if picture.has_rows_only and (missing := len(picture.columns) * usual_width - for_entries) <= BAR:
         return missing, usual_width
@@ -195,6 +196,8 @@ def _squeeze(picture: Picture, for_entries: int, usual_width: int) -> tuple[int,
     plans = [(max(1, len(picture.columns)), tight_width)]  # The best plans show all entries.
     if picture.names_terms and tight_width < _NAMED_TERM:
         plans.insert(0, (plans[0][0], _NAMED_TERM))
+        if is_flat and picture.columns[0] > 1:  # The log's start is hidden anyway. "t2 x=1" matters more.
+            plans.insert(1, (plans[0][0] - 1, _NAMED_TERM))
     if picture.longest >= usual_width:
         effects = (it.effects[-1] for row in picture.rows for it in row.log if it.effects)
         widest = max([picture.longest, *map(cells, effects)])
@@ -249,6 +252,10 @@ def _flat_spacing(picture: Picture, height: int) -> _Spacing:
     distance = max(1, min(3, (bottom - top) // gaps))
     spare = bottom - top - distance * gaps
     for_cut = 1 if distance < 3 else 0
+    if distance == 1 and any(picture.rows[it].role != "follower" for it in picture.cuts):
+        label_lines = int(picture.rows[-1].role != "follower")  # A bar has its label below it.
+        if spare + 1 - label_lines >= 2 * len(picture.cuts):
+            for_cut = 2  # The second line is for the crown of the node below the partition.
     # If the rows touch, a partition always gets its own line. Otherwise it can use the line between two rows.
     adds_line = distance == 1 or spare + 1 >= len(picture.cuts)
     return _Spacing(top + max(0, spare - for_cut) // 2, distance, for_cut if adds_line else 0)

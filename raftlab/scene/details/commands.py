@@ -143,12 +143,12 @@ def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
             return replace(cell, text=tr("error"))  # The effect would look like a successful command.
         if is_committed and outcomes.get(cell.index) == "else":
             return replace(cell, text=cut(f"✗{text}", _LONGEST_LABEL), command=f"✗ {cell.command}")
+        tick = "✓" if is_committed and found and outcomes.get(cell.index) == "ok" else ""
         if " @" in cell.command and not text.endswith("?"):
-            effects = (cell.command.rpartition(" then ")[2],)  # not translated
+            whole = tick + cell.command.rpartition(" then ")[2]  # not translated
+            effects = (whole, whole.replace(" @", "@")) if tick else (whole,)  # The tick can take the space's place.
             text += "…"  # Otherwise the key would seem to have no lease.
-        elif is_committed and found and outcomes.get(cell.index) == "ok":
-            text = f"✓{text}"
-        return replace(cell, text=cut(text, _LONGEST_LABEL), effects=effects)
+        return replace(cell, text=cut(tick + text, _LONGEST_LABEL), effects=effects)
 
     return _with_labels(act, timeline, labelled)
 

@@ -83,6 +83,8 @@ def adapt_beats(play: LessonPlay, show: Show) -> None:
         if beat.kind == "fault" and play.step.tables:
             # The tables would contradict the caption while people read it.
             beat.wording.is_immediate = beat.wording.reason_waits = True
+        if beat.kind == "conf.new":  # The picture and the tables show the old list until the end of the beat.
+            beat.wording.lead_in = tr("{node} changes its list of voters.", node=beat.node)
         if beat.kind == "elect.win":  # The winner gets its crown only at the end of the beat.
             beat.wording.lead_in = tr("{node} counts its votes.", node=beat.node)
             if compares_terms and isinstance(beat, ElectionResult):

@@ -8,7 +8,7 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import AppendEntriesReply, HeartbeatReply, InstallSnapshotReply
 from raftlab.core.model import FOLLOWER, LEADER
-from raftlab.language import listed, tr
+from raftlab.language import listed, sentences, tr
 from raftlab.scene.story.beat import Beat, Draft, Wording
 from raftlab.scene.story.beat_families import Exchange, StepDown
 from raftlab.trace.looking_back import Past, causing_arrival
@@ -56,7 +56,9 @@ class StepDowns:
         is_answer = received is not None and isinstance(received.message, _ANSWERS_TO_A_LEADER)
         if received and is_answer:
             beat.answered_message = causing_arrival(walk.timeline, received)
-        beat.draft = _draft(beat, is_answer=is_answer)
+        sender = walk.cluster.nodes.get(beat.sender) if beat.sender else None
+        is_outdated = sender is not None and UNKNOWN not in (sender.current_term, term) and sender.current_term > term
+        beat.draft = _draft(beat, is_answer=is_answer, is_outdated=is_outdated)
         if beat.is_about("down.term") and beat.sender:
             text = tr("{sender} tells {node} about a new election, so {node} no longer leads.")
             beat.wording.without_term = text.format(sender=beat.sender, node=name)
@@ -119,7 +121,7 @@ def _refused_commands(past: Past, leader: str) -> list[str]:
     return [f"`{text}`" for request, text in reversed(texts.items()) if request in refused]
 
 
-def _draft(beat: StepDown, *, is_answer: bool) -> Draft:
+def _draft(beat: StepDown, *, is_answer: bool, is_outdated: bool) -> Draft:
     """Return the words for a leader that steps down. With `is_answer`, the cause is an answer to its own message."""
     name = beat.node
     if beat.is_about("down.quorum"):
@@ -130,9 +132,14 @@ def _draft(beat: StepDown, *, is_answer: bool) -> Draft:
         )
     if beat.is_about("down.seen"):
         return _without_cause(name)
-    if is_answer:  # We name no term, because the sender's term can rise while its answer is on the way.
-        text = tr("{sender} answers {name} with a higher term, so {name} steps down.")
-    elif beat.sender:
+    if is_answer:
+        text = tr("{sender} answers {name} with a higher term, so {name} steps down.", sender=beat.sender, name=name)
+        because = tr("A leader can't ignore an answer with a higher term.")  # It can ignore a vote request.
+        if is_outdated:  # The sender's term has risen while the answer was on its way. The picture shows both terms.
+            earlier = tr("{node} sent this answer when it was still in term {term}.", node=beat.sender, term=beat.term)
+            because = sentences(earlier, because)
+        return Draft(text, because)
+    if beat.sender:
         text = tr("{name} sees term {term} in {sender}'s message and steps down.")
     else:
         text = tr("{name} sees term {term} and steps down.")
