@@ -9,13 +9,13 @@ from typing import Final
 import click
 
 from raftlab.cli.help import examples
-from raftlab.cli.output import say, say_note, table
+from raftlab.cli.output import progress_bar, say, say_note, table
 from raftlab.core.errors import RaftlabError
 from raftlab.language import listed, tr, tr_count
 lazy from raftlab.importers.etcd.database import Change, Keys, database_in, read_changes, read_keys
 lazy from raftlab.importers.etcd.database_gaps import Gap, gaps_of, newest, unknown_changes
 lazy from raftlab.importers.etcd.wal.requests import shown as printable
-lazy from raftlab.importers.etcd.wal.writes import put_command
+lazy from raftlab.importers.etcd.wal.writes import change_command
 
 _EXAMPLES: Final = 3
 """A sentence names at most this many keys."""
@@ -30,21 +30,26 @@ def compare_databases(paths: tuple[Path, ...]) -> None:
 
     raftlab compares the keys and their values, and changes no file. It doesn't compare users, roles or leases. A node's
     WAL can have newer writes than its database. `raftlab etcd writes` lists them.
+
+    Only a backup has a checksum. In a node's database, raftlab can miss a damaged value.
     """
     databases, rows = {}, [[tr("file"), tr("revision"), tr("keys")]]
-    for file in dict.fromkeys(map(database_in, paths)):
-        try:
-            databases[file] = keys = read_keys(file)
-            rows.append([f"{file}", f"{keys.revision}", f"{keys.existing}"])
-        except FileNotFoundError:
-            rows.append([f"{file}", tr("missing"), ""])
-        except RaftlabError:
-            rows.append([f"{file}", tr("damaged"), ""])
+    files = dict.fromkeys(map(database_in, paths))
+    with progress_bar(tr("reading")) as show_progress:
+        for place, file in enumerate(files):
+            show_progress(place / len(files))
+            try:
+                databases[file] = keys = read_keys(file)
+                rows.append([f"{file}", f"{keys.revision}", f"{keys.existing}"])
+            except FileNotFoundError:
+                rows.append([f"{file}", tr("missing"), ""])
+            except RaftlabError:
+                rows.append([f"{file}", tr("damaged"), ""])
     say(*table(rows), "")
     if all(it.revision == 1 for it in databases.values()):
         raise RaftlabError(tr("raftlab found no keys in these files. Add a backup, or the data of another node"))
     say(*_verdict(databases))
-    if len(databases) < len(rows) - 1:
+    if len(databases) < len(files):
         say("", tr("raftlab couldn't compare the missing or damaged files. Their nodes can have newer data."))
 
 
@@ -111,13 +116,13 @@ def print_missing_keys(other: Path, now: Path) -> None:
     with a lease. The list can include keys that clients have deleted. So read the commands before you run them.
     """
     cluster, file = read_keys(database_in(now)), database_in(other)
-    changes = [it for it in read_changes(file, unknown_changes(cluster, read_keys(file))) if it.value is not None]
+    changes = read_changes(file, unknown_changes(cluster, read_keys(file)))
     doubts = 0
     for change in changes:
-        command = put_command(change.key, change.value or b"")
+        command = change_command(change.key, change.value)
         doubt = _doubt(change, cluster) if command else tr("This key is too long for a command, or has a zero byte.")
         doubts += bool(doubt)
-        say(f"# {printable(change.key)} = {printable(change.value or b'')}")
+        say("# " + " = ".join(printable(it) for it in (change.key, change.value) if it is not None))
         say(*([f"# {it}" for it in (doubt, command) if it] if doubt else [command]))
     added = len(changes) - doubts
     say_note(tr("keys to add: {added}. Keys that need your decision: {comments}", added=added, comments=doubts))
@@ -125,6 +130,8 @@ def print_missing_keys(other: Path, now: Path) -> None:
 
 def _doubt(change: Change, cluster: Keys) -> str:
     """Return why the command for this change can do harm, or ""."""
+    if change.value is None:
+        return tr("In the other data, this key is deleted. To delete it in the cluster, remove the next `#`.")
     if cluster.value_hash(change.key) is not None:
         return tr("The cluster has another value for this key. To overwrite it, remove the next `#`.")
     return tr("This key had a lease. With this command, the key would never expire.") if change.has_lease else ""

@@ -36,7 +36,7 @@ _LAST: Final = 20
     "now",
     type=click.Path(path_type=Path),
     metavar="SNAPSHOT",
-    help=tr("Leave out the writes that this new snapshot of your cluster has, and protect the cluster's own changes."),
+    help=tr("Leave out the writes that this new snapshot of your cluster has. Print conflicts as comments."),
 )
 @click.option(
     "--last", type=Number(1), metavar="N", help=tr("Print the last N writes. Without other options, the default is 20.")
@@ -53,9 +53,10 @@ def command(directories: tuple[Path, ...], after: Path | None, now: Path | None,
     raftlab prints some commands as comments, and says why. For example, it does this for transactions, for keys with a
     lease, and for a damaged WAL.
     """
+    after = after and database_in(after)
     writes, notes = read_writes(directories, after)
     if now:
-        writes = missing_writes(writes, read_keys(database_in(now)), read_keys(after) if after else None)
+        writes = missing_writes(writes, read_keys(database_in(now)), read_keys(after).revision if after else 0)
     last = last or (len(writes) if after or now else _LAST)
     if len(writes) > last:
         notes.append(

@@ -11,11 +11,8 @@ import pytest
 from click.testing import CliRunner, Result
 
 from raftlab.cli import main
-from raftlab.importers.etcd.database import read_keys
-from raftlab.importers.etcd.wal.missing_writes import missing_writes
-from raftlab.importers.etcd.wal.writes import Write
 from tests.importers.test_etcd_database import PAGE, leaf, meta, written
-from tests.importers.wals import octets
+from tests.importers.wals import Writer, octets
 
 
 def write_database(folder: Path, changes: str) -> None:
@@ -29,7 +26,9 @@ def write_database(folder: Path, changes: str) -> None:
         else:
             keys[place + (b"" if value else b"t")] = octets(1, key) + octets(5, value)
     (folder / "member/snap").mkdir(parents=True)
-    root = leaf({b"key": bytes(16) + leaf(keys), b"meta": bytes(16) + leaf(facts)})
+    facts[b"consistent_index"] = struct.pack(">Q", 10)
+    buckets = {b"key": keys, b"members": {b"1": b""}, b"meta": facts}
+    root = leaf({name: bytes(16) + leaf(it) for name, it in buckets.items()})
     written(folder / "member/snap", meta(8, 2), meta(9, 2), root)
 
 
@@ -54,6 +53,7 @@ UNPROVEN = "raftlab can't prove which file is the newest"
         ("2 x=1", "3 x=2, 3 compact", f"{UNPROVEN}.* b lacks data from a. 1 key .*: `x`.* Then choose b"),
         ("2 x=1, 3 y=1", "2 x=1, 4 compact", f"b 4 1 {UNPROVEN}.* Then choose b"),
         ("2 x=1, 3 y=1", "2 x=1, 3 compact, 4 z=1", "No file has all the data"),
+        ("2 x=1, 3 x, 4 y=1", "4 y=1, 4 compact, 5 x=2", f"{UNPROVEN}.* Then choose b"),
         ("2 x=1, 3 y=1", "2 y=1, 3 y=2, 4 y=1", "a has the newest data.$"),
         ("2 x=1, 3 y=1", "2 x=1, 3 z=1, 4 z=2", "No file has all the data. a lacks data from b. 1 key .*: `z`"),
         ("2 x=1, 3 x=2", "2 x=1, 3 x=7, 4 x=8", "No file has all the data"),
@@ -63,8 +63,8 @@ UNPROVEN = "raftlab can't prove which file is the newest"
         ("2 z=1, 3 \x1b=1, 4 x=1, 5 w=1", "2 v=1", r"4 keys are missing or different, including `z`, `\\x1b` and `x`"),
     ],
     ids=["changed", "deleted", "changed-and-compacted", "deleted-and-compacted", "compacted-too-early",
-         "rebuilt-from-the-wal", "two-clusters", "two-clusters-with-one-key", "two-clusters-and-a-deletion",
-         "restored-with-a-high-revision", "proven-gap-comes-first", "many-keys"],
+         "deletion-is-compacted", "rebuilt-from-the-wal", "two-clusters", "two-clusters-with-one-key",
+         "two-clusters-and-a-deletion", "restored-with-a-high-revision", "proven-gap-comes-first", "many-keys"],
 )  # fmt: skip
 def test_the_verdict(a: str, b: str, expected: str, tmp_path: Path) -> None:
     assert re.search(expected, words(compared(tmp_path, a=a, b=b), tmp_path))
@@ -112,6 +112,15 @@ def test_damage_is_no_missing_key(keys: list[bytes], end: bytes, row: str, tmp_p
     assert row in words(compared(tmp_path, "db"), tmp_path)
 
 
+def test_a_page_must_have_its_own_number(tmp_path: Path) -> None:
+    write_database(tmp_path / "a", "2 x=1")
+    with (tmp_path / "a/member/snap/db").open("r+b") as file:
+        file.seek(2 * PAGE)
+        file.write(b"\7")
+
+    assert "a damaged" in words(compared(tmp_path, "a"), tmp_path)
+
+
 def test_the_commands_add_only_keys_that_the_cluster_has_never_had(tmp_path: Path) -> None:
     write_database(tmp_path / "old", f"2 x=1, 3 z=1, 4 y=1, 5 z=2, 6 a\0b=1, 7 {'k' * 140_000}=1, 8 w=1, 9 v")
     write_database(tmp_path / "now", "2 x=1, 3 x, 4 w=2, 5 v=1")
@@ -119,43 +128,70 @@ def test_the_commands_add_only_keys_that_the_cluster_has_never_had(tmp_path: Pat
 
     assert re.findall("(?m)^[^#].*", result.stdout) == ["etcdctl put -- y 1", "etcdctl put -- z 2"]
     assert "# a\\x00b = 1\n" in result.stdout
-    assert "keys to add: 2. Keys that need your decision: 3" in result.stderr
+    assert "keys to add: 2. Keys that need your decision: 4" in result.stderr
+    assert "\n# etcdctl del -- v\n" in result.stdout
+
+
+WARNINGS = {"another value": "conflict", "never had": "skipped", "once had": "outdated", "the proof": "unsure"}
+
+
+def missing(folder: Path, wal: str, now: str, restored: str = "") -> Result:
+    """Run `etcd writes --not-in`. A write is "KEY=VALUE", "FIRST-END" for a deletion, or "?" for a transaction."""
+    writer = Writer(1)
+    for index, text in enumerate(wal.split(), 11):
+        first, sign, second = re.split(b"([=?-])", text.encode())
+        kind = {b"=": 4, b"-": 5, b"?": 6}[sign]
+        writer.entry(index, 1, octets(kind, octets(1, first) + octets(2, second) if first else b""))
+    writer.write(folder / "wal")
+    write_database(folder / "now", now)
+    write_database(folder / "file", restored)
+    options = ["--not-in", str(folder / "now"), *(["--after", str(folder / "file")] if restored else [])]
+    return CliRunner().invoke(main, ["etcd", "writes", str(folder / "wal"), *options])
 
 
 @pytest.mark.parametrize(
-    ("wal", "restored", "now", "expected"),
+    ("wal", "now", "restored", "expected"),
     [
-        ("x=1 x=2 y=1", "", "2 x=1", "put x 2, put y 1"),
-        ("x=1 x=2", "", "2 x=1, 3 x=2", ""),
-        ("x=1 x=2", "", "2 x=7", "#another put x 1, #another put x 2"),
-        ("x=1", "", "2 x=1, 3 x", ""),
-        ("x=1 x=2", "", "2 x=1, 3 x", "#another put x 2"),
-        ("x=1 x=2 x=1 x=2", "", "2 x=1, 3 x=2, 4 x=1", "put x 2"),
-        ("x=1 x=2", "", "2 x=1, 3 x=2, 4 x=1", ""),
-        ("x=1 x=2", "", "2 x=2", "#never put x 1"),
-        ("x=1 x=2", "", "2 x=2, 2 compact", ""),
-        ("x=1 x-y", "", "2 y=1", "#never put x 1"),
-        ("x=1 y=1 x-z", "", "2 x=1", "#never put y 1, del x z"),
-        ("x=1 x-z y=1", "", "2 x=1, 3 y=1", "#another del x z"),
-        ("x=2 y=2 w-x", "2 w=1, 3 x=1, 4 y=1", "2 w=1, 3 x=1, 4 y=1, 5 y=7", "put x 2, #another put y 2, del w x"),
-        ("x=2", "2 x=1", "2 x=1, 3 x", "#another put x 2"),
-        ("x=2", "2 x=1", "2 x=1, 3 x=2", ""),
+        ("x=1 x=2 y=1", "2 x=1", "", "put x 2, put y 1"),
+        ("x=1 x=2", "2 x=1, 3 x=2", "", ""),
+        ("x=1 x=2 x=1 x=3", "2 x=1", "", "put x 3"),
+        ("x=1 x=2 x=1 x=2", "2 x=1, 3 x=2, 4 x=1", "", "put x 2"),
+        ("x=1 x=2", "2 x=7", "", "conflict, put x 1, conflict, put x 2"),
+        ("x=1 x=2", "2 x=1, 3 x=7, 4 x=1", "", "conflict, put x 2"),
+        ("x=1 x=2", "2 x=1, 3 x", "", "conflict, put x 2"),
+        ("x=1", "2 x=1, 3 x", "", "outdated, put x 1"),
+        ("x=1 x=2", "2 x=2", "", "skipped, put x 1"),
+        ("x=1 x=2", "2 x=2, 2 compact", "", ""),
+        ("x=1 x-y", "2 y=1", "", ""),
+        ("x=1 x-", "2 x=1", "", "del x"),
+        ("y=1 x-\0", "2 y=1", "", "del --from-key x"),
+        ("x=1 y=1 x-z", "2 x=1", "", "del x z"),
+        ("x=1 x-z y=1", "2 x=1, 3 y=1", "", "conflict, del x z"),
+        ("?", "2 x=1", "", "This transaction"),
+        ("x=2 y=2 w-x", "2 w=1, 3 x=1, 4 y=1, 5 y=7", "2 w=1, 3 x=1, 4 y=1", "put x 2, conflict, put y 2, del w x"),
+        ("a-c a=2", "2 a=2, 3 b=2", "2 a=2, 3 b=2", "del a c, put a 2"),
+        ("x=2", "2 x=1, 3 x", "2 x=1", "conflict, put x 2"),
+        ("x=2 y=1", "2 x=1, 2 compact", "2 x=1", "put x 2, put y 1"),
+        ("x=2 y=1", "2 x=1, 3 compact", "2 x=1", "put x 2, unsure, put y 1"),
+        ("x=2 x=3", "2 x=1, 3 x=2", "2 x=1", "put x 3"),
     ],
 )
 def test_old_writes_never_overwrite_a_change_of_the_cluster(
-    wal: str, restored: str, now: str, expected: str, tmp_path: Path
+    wal: str, now: str, restored: str, expected: str, tmp_path: Path
 ) -> None:
-    """A write is "KEY=VALUE", or "FIRST-END" for a deletion. "#another" and "#never" stand for the two warnings."""
-    parts = (re.split(b"([=-])", it.encode()) for it in wal.split())
-    writes = [Write(1, octets(4 if sign == b"=" else 5, octets(1, a) + octets(2, b))) for a, sign, b in parts]
-    write_database(tmp_path / "now", now)
-    write_database(tmp_path / "restored", restored)
-    cluster, file = (read_keys(tmp_path / it / "member/snap/db") for it in ("now", "restored"))
+    lines = []
+    for line in missing(tmp_path, wal, now, restored).stdout.splitlines():
+        is_command, is_warned = "etcdctl" in line, bool(lines) and lines[-1] in WARNINGS.values()
+        assert not is_command or line.startswith("#") == is_warned
+        if not line[2].isdigit():
+            short = re.sub(r"# |etcdctl |-- | has no condition.*", "", line)
+            lines.append(next((name for words, name in WARNINGS.items() if words in line), short))
 
-    found = missing_writes(writes, cluster, file if restored else None)
+    assert ", ".join(lines) == expected
 
-    text = ", ".join(" ".join(it.lines()[1:]) for it in found)
-    assert re.sub(r"# The cluster has (\w+)[^#]*#", r"#\1", text).replace("etcdctl ", "").replace("-- ", "") == expected
+
+def test_a_long_list_is_whole(tmp_path: Path) -> None:
+    assert missing(tmp_path, "y=1 " * 25, "2 x=1").stdout.count("etcdctl put") == 25
 
 
 def test_each_loss_of_a_file_is_named(tmp_path: Path) -> None:

@@ -115,7 +115,12 @@ def test_a_later_error_of_a_certificate_ends_the_earlier_one() -> None:
 
 @pytest.mark.parametrize(
     ("more", "is_left_behind"),
-    [("27 b leads 3; 27 c follows b 3", True), ("27 b asks 3", False), ("27 c follows b 3; 40 b REFUSES c", False)],
+    [
+        ("27 b leads 3; 27 c follows b 3", True),
+        ("5 a starts 2; 27 b leads 3; 27 c follows b 3", False),
+        ("27 b asks 3", False),
+        ("27 c follows b 3; 40 b REFUSES c", False),
+    ],
 )
 def test_a_node_has_the_old_ca_only_if_the_others_work(more: str, is_left_behind: bool, tmp_path: Path) -> None:
     restarts = "10 c stops; 11 c starts 2; 20 b stops; 21 b starts 2"

@@ -62,7 +62,7 @@ def test_the_advice_adds_only_missing_keys(run: Shell, tmp_path: Path) -> None:
     """)
     run("ETCDCTL_ENDPOINTS=CLIENT_URL bash -e fill.sh")
 
-    run(advice.replace("raftlab", f"{sys.executable} -m raftlab"))
+    run(advice.replace("raftlab", f"PYTHONPATH={Path(__file__).parents[2]} {sys.executable} -m raftlab"))
     run("ETCDCTL_ENDPOINTS=CLIENT_URL bash -e keys.sh")
 
     assert keys() == {b"changed": b"new", b"same": b"1", b"empty": b"", b'-a "$(b)"\n\xff': b"\0\xfe%s\\\n"}

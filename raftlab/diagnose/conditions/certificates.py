@@ -66,7 +66,8 @@ def _is_left_behind(case: Case, node: str) -> bool:
     if not is_majority(others, case.voters) or len(starts) < len(others):
         return False
     first_us, all_us = min(it.at_us for it in starts), max(it.at_us for it in starts)
-    has_worked = history.last_with_leader(node, first_us) and not history.first("started", node, first_us, last_us)
+    role = history.last_with_leader(node, first_us)
+    has_worked = role and not history.first("started", node, role.at_us + 1, last_us)
     have_a_leader = any(it.node in others and it.peer in others for it in history.all("follows", start_us=all_us))
     refused = {it.peer for it in signs if it.node in others and it.at_us > all_us + REPORT_DELAY}
     return bool(has_worked) and have_a_leader and node in refused and not refused & others

@@ -334,7 +334,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - <<: *compare-files
         text: "{?two_versions}For a rebuild, choose the file with the data that you need most. This command shows what each file lacks. If you also need keys from other files, a later step adds them."
         risk: "Risk: if a node has followed the leader of another cluster, its database can mix the data of both clusters. Choose such a database only if no other file has your keys. Keep all files."
-    - text: "If this command shows no keys for a node that has `.wal` files, move the node's `member/snap` away. Run this node alone for 10 s, and compare again."
+    - text: "If the comparison shows no keys for a node that has `.wal` files, move the node's `member/snap` away. Run this node alone for 10 s, and compare again."
       wipes: true
       reason: Do this only once for each node.
     - &restore-chosen

@@ -35,9 +35,11 @@ def gaps_of(file: Path, databases: dict[Path, Keys]) -> list[Gap]:
     own, found = databases[file], list[Gap]()
     for other, theirs in databases.items():
         lost, unsure = list[bytes](), list[bytes]()
-        for key in unknown_changes(own, theirs):
+        for key, change in unknown_changes(own, theirs).items():
             can_be_newer = key not in own.last or own.last[key].revision > theirs.revision
-            (unsure if can_be_newer and own.compacted > theirs.revision else lost).append(key)
+            # `compact` removes a deletion at once, but a value only after the key's next change.
+            removed_from = change.revision if change.value_hash is None else theirs.revision + 1
+            (unsure if can_be_newer and own.compacted >= removed_from else lost).append(key)
         found += (it for it in (Gap(file, other, lost, True), Gap(file, other, unsure, False)) if it.keys)
     return found
 

@@ -351,7 +351,7 @@ def _readable_request(entry: Fields) -> Fields:
 def _commands(request: Fields) -> Iterator[str]:
     """Yield the commands for a request. In a transaction, a line with the branch comes before each command."""
     for put in messages(request, _PUT):
-        if not integer(put, _KEEPS_VALUE) and (command := put_command(octets(put, 1), octets(put, 2))):
+        if not integer(put, _KEEPS_VALUE) and (command := change_command(octets(put, 1), octets(put, 2))):
             yield command
     for delete in messages(request, _DELETE):
         first, end = octets(delete, 1), octets(delete, 2)
@@ -376,10 +376,12 @@ def _commands(request: Fields) -> Iterator[str]:
                     yield from (f"{it}{lease}" for it in [*_commands(inner)] or [_NO_COMMAND])
 
 
-def put_command(key: bytes, value: bytes) -> str:
-    """Return the command for bash that gives a key this value. Return "" if no command can name the key."""
+def change_command(key: bytes, value: bytes | None) -> str:
+    """Return the command for bash that gives a key this value, or deletes it. Return "" if there is no such command."""
     if not (word := _word(key)):
         return ""
+    if value is None:
+        return f"etcdctl del -- {word}"  # not translated
     if _is_plain(value) and len(value) <= _LONGEST_ARGUMENT:
         return f"etcdctl put -- {word} {shlex.quote(value.decode())}"  # not translated
     return f"echo {b64encode(value).decode()} | base64 -d | etcdctl put -- {word}"  # not translated
