@@ -55,5 +55,5 @@ def test_a_translated_ending_keeps_its_conditions() -> None:
     """These sentences are translated before `fill` chooses one. So `fill` sees only the translated conditions."""
     chinese = texts.read()
 
-    for text in (*SENTENCES, *LAST_LEADER, *SAME_TERM):
+    for text in (*SENTENCES, *LAST_LEADER, SAME_TERM):
         assert set(re.findall(r"\{\?.*?\}", chinese[None, text])) == set(re.findall(r"\{\?.*?\}", text)), text
