@@ -189,6 +189,10 @@ class Show:
         """Return a beat's timeline and the position of its last event. A slide without a run gives None."""
         return self.timeline, self.last_of(number)
 
+    def beats_up_to(self, number: int) -> list[Beat]:
+        """Return the beats of the run that people have seen at the end of beat `number`."""
+        return self.beats[: number + 1]
+
     # -- timing ---------------------------------------------------------------------------------------------------
 
     def transition_ms(self, number: int) -> int:

@@ -171,8 +171,12 @@ def _times(
         if node is None or time is None:
             yield (Box(_STOPPED.get(node.status, _NONE) if node else _NONE, "muted"),)
         else:
-            time_ms = round(time / 1000)
-            yield (Box(f"{time_ms} ms", "bar", node.current_term, time / full_us if time_ms else 0),)
+            yield (_time_bar(node, time, full_us),)
+
+
+def _time_bar(node: Node, time_us: int, full_us: int) -> Box:
+    time_ms = round(time_us / 1000)
+    return Box(f"{time_ms} ms", "bar", node.current_term, min(1, time_us / full_us) if time_ms else 0)
 
 
 def _timers(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
@@ -200,10 +204,11 @@ def _clocks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
     # A clock can change its speed, so look up what each clock showed when the heartbeat was sent.
     sent = bisect_left(range(position), sent_us, key=clock_us)
     limit_us = lease_length_us(cluster)
-    ages_us = {name: clock_us(position, name) - clock_us(sent, name) for name in cluster.nodes}
-    # The scale has room beyond the limit. Otherwise the limit's bar would shrink as soon as a clock passes it.
-    full_us = max(limit_us * 3 // 2, *(ages_us.get(name, 0) for name in table.names))
-    yield from _times(table, cluster, lambda node: ages_us[node.name], full_us)
+    full_us = limit_us * 3 // 2  # The scale is fixed, so that the limit's bar never shrinks.
+    for name in table.names:
+        node, age_us = cluster.nodes[name], clock_us(position, name) - clock_us(sent, name)
+        # A pause doesn't stop a node's clock.
+        yield (Box(_DOWN, "muted") if node.status in (CRASHED, REMOVED) else _time_bar(node, age_us, full_us),)
     if cluster.nodes[table.names[0]].lease_broken:
         yield (_NO_LEASE,)
     else:

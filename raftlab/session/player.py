@@ -191,7 +191,7 @@ class Player:
 
     def _seen(self) -> list[Beat]:
         """Return the beats that the user saw before the last action."""
-        return [beat for it in self._before for beat in it.seen]
+        return [beat for it in self._before for beat in it.show.beats_up_to(it.action.beat)]
 
     @property
     def can_act(self) -> bool:

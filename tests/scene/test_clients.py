@@ -8,7 +8,9 @@ from raftlab.documents import read_scenario
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.shapes import Shape
+from raftlab.scene.show import Show
 from raftlab.scene.story import tell
+from raftlab.session import Lane
 from raftlab.session.opening import open_scenario
 from raftlab.session.parts import recorded
 from tests.scene.shows import show
@@ -100,3 +102,20 @@ def test_a_heartbeat_gets_lost_at_the_partition_before_the_leader_steps_down() -
 
     assert shapes["value n1 n2 text"].text == "heartbeat"
     assert shapes["value n1 n2 way cross"].points[5] == Drawing(DARK).painting(it.act(number).end).cut_y(1)
+
+
+def test_a_followers_lost_request_for_the_commit_index_leaves_no_arrow_to_the_leader() -> None:
+    text = """
+    nodes: 3
+    script:
+      - {at: 0s, timer: {node: n1, after: 10ms}}
+      - {at: 200ms, partition: [[n3], [n1, n2]]}
+      - {at: 210ms, read: {key: x, node: n3}}
+    """
+    lane = Lane.begin(read_scenario(text, name="cut", file="cut.yaml"))
+    lane.move_to(260_000)
+    story = Show(tell(lane.timeline, is_complete=True))
+
+    (request,) = story.act([it.kind for it in story.beats].index("read.index")).flights
+
+    assert not request.stays

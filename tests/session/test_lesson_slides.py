@@ -2,7 +2,7 @@
 
 import re
 from functools import cache
-from itertools import combinations
+from itertools import combinations, groupby
 from math import dist
 
 import pytest
@@ -24,6 +24,7 @@ from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Box, Path, Shape, Text
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
+from raftlab.scene.tables import Table
 from raftlab.session.lesson.slide_texts import paragraphs, plain, sentences_of
 from raftlab.session.parts import lecture_parts, lesson_parts, scenario_part
 from raftlab.session.presenter import Presenter
@@ -135,6 +136,7 @@ def test_only_these_sentences_of_the_lessons_are_left_out() -> None:
     assert {it for text in texts for it in sentences_of(text) if not plain(it) and it[0] != "("} <= {
         'Press "Watch" (`enter`).',
         'First press "Cut the network" (`/`).',
+        'For n3, choose "not in the cluster" (`m`).',
         'You can watch the run again: press "Back" (`b`), and then "Watch again" (`t`).',
         'On a small screen, "term 1" becomes `t1`.',
         'On a small screen, "term 1" becomes `t1` or `1`.',
@@ -1233,10 +1235,10 @@ def test_two_different_committed_entries_at_one_index_get_red_frames() -> None:
 
 
 def test_the_label_modified_raft_doesnt_hide_the_sentence_that_a_slide_refers_to() -> None:
-    words = words_at("single-server-changes", parts_of("single-server-changes")[2].name, "This is called State")
+    words = words_at("single-server-changes", parts_of("single-server-changes")[2].name, "So the two leaders")
 
     assert "modified Raft" in words
-    assert "Real Raft guarantees" in words
+    assert "These two majorities" in words
 
 
 @pytest.mark.parametrize(("step", "sentence"), [("erase", "a new leader could still"), ("save", "The new entry is")])
@@ -1677,3 +1679,51 @@ def test_the_first_notes_of_a_lesson_say_how_long_it_is() -> None:
 
     assert f"about {lesson.minutes} minutes" in parts[0].notes
     assert f"{sum(len(it.open().show.beats) for it in parts)} slides" in parts[0].notes
+
+
+def step_show(lesson: str, step: str) -> Show:
+    return next(it for it in parts_of(lesson) if it.name == step).open().show
+
+
+def what_if(lesson: str, step: str, caption: str, keys: str) -> Show:
+    """Press the keys at the slide with this caption, and return the show of their effects."""
+    it = Presenter([replace(part, player=None) for part in parts_of(lesson) if part.name == step])
+    it.player.go([beat.sentence for beat in it.player.show.beats].index(caption))
+    it.player.finish()
+    for key in keys:
+        it.press(key)
+    return it.player.show
+
+
+def test_a_what_if_tells_what_happens_to_the_waiting_read_and_not_to_an_earlier_request() -> None:
+    show = what_if("reads", "prove-it", "n1 first asks the others whether it still leads.", "x")
+
+    sentences = [it.sentence for it in show.beats]
+    assert "Alice already has the answer." not in sentences
+    assert "n1 refuses the read." in sentences
+
+
+def test_the_clock_of_a_paused_leader_runs_on_and_the_limit_of_its_lease_keeps_its_length() -> None:
+    show = what_if("reads", "lease", "n1 is cut off from the others.", "1z")
+
+    tables = [Table("clocks", ("n1",)).rows(show.timeline, it.position, heading=True)[2:] for it in show.beats]
+    clocks, limits = zip(*tables, strict=True)
+    assert len({it[1].part for it in limits}) == 1
+    assert clocks[0][1].part < limits[0][1].part < clocks[-1][1].part <= 1
+
+
+def test_a_removed_node_keeps_its_label_during_the_next_change() -> None:
+    labels = [it.sheet.act.end.row("n3").group for it in step_show("single-server-changes", "exam-replace").slides]
+
+    assert [label for label, _ in groupby(labels)] == ["", "not in the cluster", "removed, doesn't know"]
+
+
+def test_a_followers_request_for_the_commit_index_stays_in_the_picture() -> None:
+    show = step_show("reads", "follower-read")
+    at = [it.sentence for it in show.beats].index("n3 asks leader n2 for the commit index.")
+
+    assert [it.flight.name for it in show.scene(at, show.duration_ms(at)).flying] == ["ask n3 n2"]
+
+
+def test_a_list_in_the_middle_of_a_lesson_has_the_title_of_its_cluster() -> None:
+    assert first_scene("single-server-changes", "two-majorities").sentence == "Any change is allowed"

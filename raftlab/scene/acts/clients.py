@@ -56,8 +56,9 @@ def show_ask_leader(director: Director, beat: Exchange) -> Act:
     node, leader = beat.node, beat.other
     position = director.after(beat.position)
     picture = director.show(position, about=(node, leader))
-    term = director.state(position).nodes[node].current_term
-    return Act(picture, picture, (Flight("ask", node, leader, "?", term, back=True),))
+    cluster = director.state(position)
+    term, arrives = cluster.nodes[node].current_term, not cluster.is_cut(node, leader)
+    return Act(picture, picture, (Flight("ask", node, leader, "?", term, back=True, stays=arrives),))
 
 
 def show_prove(director: Director, beat: ClientBeat) -> Act:

@@ -39,8 +39,7 @@ def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
     def labelled(picture: Picture) -> Picture:
         nodes = timeline.state(picture.position).nodes.values()
-        with_committed_list = [it for it in nodes if 0 < it.config_index <= it.commit_index]
-        labels = {it.name: label(it) for it in nodes if any(_is_removed_by(it, owner) for owner in with_committed_list)}
+        labels = {it.name: label(it) for it in nodes if any(_is_removed_by(it, owner) for owner in nodes)}
         return picture.with_each_row(
             lambda it: replace(it, group=labels[it.name]) if it.name in labels and it.log else it
         )
@@ -49,12 +48,15 @@ def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 
 def _is_removed_by(node: Node, owner: Node) -> bool:
-    """Return whether the owner's list lacks a node: the owner itself, or a voter whose log ends before this list."""
-    is_uninformed_voter = node.name in voters_of(node.config) and node.log.last_index < owner.config_index
+    """Return whether the owner's committed list lacks a node: the owner, or a voter whose log ends before this list."""
+    committed, index = owner.config, owner.config_index
+    if index > owner.commit_index:  # The next change has begun.
+        committed, index = config_at(owner, owner.commit_index)
+    is_uninformed_voter = node.name in voters_of(node.config) and node.log.last_index < index
     # A new node copies older lists that lack it, too.
-    was_voter = node.name in voters_of(config_at(node, node.config_index - 1)[0])
-    is_listed = node.name in (*voters_of(owner.config), *owner.config.learners)
-    return ((node is owner and was_voter) or is_uninformed_voter) and not is_listed
+    was_voter = index > 0 and node is owner and node.name in voters_of(config_at(node, index - 1)[0])
+    is_listed = any(node.name in (*voters_of(it), *it.learners) for it in (committed, owner.config))
+    return (was_voter or is_uninformed_voter) and not is_listed
 
 
 def with_voter_roles(act: Act, beat: Beat, timeline: Timeline) -> Act:

@@ -38,6 +38,7 @@ class Slide(Struct, frozen=True):
     Attributes:
         title: This is the heading of the nodes or of the table.
         moment: The nodes show this timeline at this position. A teacher can continue the run from there.
+        beat: The nodes show this beat of the run.
         clusters: These pictures appear side by side with their titles, instead of the sheet's nodes.
         answered: The slide shows the options of this question, and highlights the right one.
         items: These texts belong to a question, such as sentences to put in order.
@@ -53,6 +54,7 @@ class Slide(Struct, frozen=True):
     sheet: Sheet
     title: str = ""
     moment: tuple[Timeline, int] | None = None
+    beat: Beat | None = None
     clusters: tuple[tuple[str, Picture], ...] = ()
     text: tuple[str, ...] = ()
     items: tuple[str, ...] = ()
@@ -105,6 +107,9 @@ class SlideShow(SheetShow):
 
     def moment(self, number: int) -> tuple[Timeline, int] | None:
         return self.slides[number].moment
+
+    def beats_up_to(self, number: int) -> list[Beat]:
+        return [it.beat for it in self.slides[: number + 1] if it.beat]
 
     def is_inside_step(self, number: int) -> bool:
         return self.slides[number].is_inside_step and number + 1 < len(self.slides) and self._goes_on(number + 1)

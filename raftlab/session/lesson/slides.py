@@ -61,7 +61,10 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     # A summary leaves no room for a picture.
     is_only_text = step is play.lesson.steps[-1] and step.kind == "read" and not play.goal_text
     page, title = Slide(Sheet()) if is_only_text else _with_new_nodes(_page(show), step), plain(words.goal)
-    slides = _text_slides(page, words.text, title=play.words.title) or [_with_caption(page, play.words.title)]
+    # The lesson's title can be a rule that this step's cluster breaks.
+    has_own_title = len(step.show) == 1 and step in play.lesson.steps[1:-1]
+    heading = play.words.clusters[step.show[0]] if has_own_title else play.words.title
+    slides = _text_slides(page, words.text, title=heading) or [_with_caption(page, heading)]
     if is_only_text and show.board and step.board not in (it.board for it in play.lesson.steps[:-1]):
         slides.insert(0, replace(_page(show), title=play.label))  # The summary has a table of its own.
     if step is play.lesson.steps[0]:
@@ -308,7 +311,7 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     elif play.step.is_task and play.verdict is not None and has_needless_bars(beat, lane.state()):
         act = act.changed(lambda it: replace(it, bars=()))
     slide = Slide(
-        Sheet(beat.sentence, beat.reason, act=act), title, moment, lead_in=story.lead_in(number), tables=tables
+        Sheet(beat.sentence, beat.reason, act=act), title, moment, beat, lead_in=story.lead_in(number), tables=tables
     )
     slide = replace(slide, is_inside_step=story.is_inside_step(number))
     return with_tables(slide, story.timeline, pictured, has_room_for_values=has_room)
