@@ -11,7 +11,7 @@ import click
 from raftlab.cli.help import examples
 from raftlab.cli.output import progress_bar, say, say_note, table
 from raftlab.core.errors import RaftlabError
-from raftlab.language import listed, tr, tr_count
+from raftlab.language import listed, sentences, tr, tr_count
 lazy from raftlab.importers.etcd.database import Change, Keys, database_in, read_changes, read_keys
 lazy from raftlab.importers.etcd.database_gaps import Gap, gaps_of, newest, unknown_changes
 lazy from raftlab.importers.etcd.wal.requests import shown as printable
@@ -86,14 +86,14 @@ def _different(gaps: list[Gap]) -> Iterator[Gap]:
 
 def _gap_words(gap: Gap) -> str:
     keys = listed([f"`{printable(it)}`" for it in gap.keys[:_EXAMPLES]])
-    return "  " + tr_count(
-        "{file} lacks data from {other}. {count} key is missing or different: {keys}.",
-        "{file} lacks data from {other}. {count} keys are missing or different, including {keys}.",
+    lack = tr("{file} lacks data from {other}.") if gap.is_proven else tr("{file} can lack data from {other}.")
+    which = tr_count(
+        "{count} key is missing or different: {keys}.",
+        "{count} keys are missing or different, including {keys}.",
         len(gap.keys),
-        file=gap.file,
-        other=gap.other,
         keys=keys,
     )
+    return "  " + sentences(lack.format(file=gap.file, other=gap.other), which)
 
 
 @click.command("keys", epilog=examples("raftlab etcd keys old1 --not-in now.db > keys.sh"))
@@ -107,13 +107,13 @@ def _gap_words(gap: Gap) -> str:
     help=tr("A new snapshot of the cluster that will get the keys."),
 )
 def print_missing_keys(other: Path, now: Path) -> None:
-    """Print the keys that a cluster lacks as etcdctl commands.
+    """Print etcdctl commands that add missing keys.
 
     FILE is a backup, a node's `member/snap/db`, or a node's data directory. Keep the clients stopped from the snapshot
     until you have run the commands. Otherwise a command can overwrite a new value.
 
-    If the cluster has a key with another value, raftlab prints the command as a comment. It does the same for a key
-    with a lease. The list can include keys that clients have deleted. So read the commands before you run them.
+    raftlab leaves out the values that the cluster has had before. If a command can overwrite a value, or if its key had
+    a lease, raftlab prints it as a comment. The list can include keys that clients have deleted, so read it first.
     """
     cluster, file = read_keys(database_in(now)), database_in(other)
     changes = read_changes(file, unknown_changes(cluster, read_keys(file)))

@@ -166,7 +166,7 @@ def lesson_parts(name: str) -> list[Part]:
             play.lesson.minutes,
         )
         count = sum(len(it.open().show.beats) for it in found)
-        in_class = tr("In class, plan more time: you will talk about {count} slides.", count=count)
+        in_class = tr("In class, plan more time: the lesson has {count} slides.", count=count)
         found[0].notes = f"{sentences(alone, in_class)}\n\n{found[0].notes}".strip()
     if found and (following := lesson_after(play.lesson.name)):
         outlook = tr("Next comes lesson {number}: {title}", number=following.number, title=following.title)

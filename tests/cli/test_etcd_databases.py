@@ -50,7 +50,7 @@ UNPROVEN = "raftlab can't prove which file is the newest"
     [
         ("2 x=1", "2 x=1, 3 x=2", "a 2 1 b 3 1 b has the newest data.$"),
         ("2 x=1, 3 x", "2 x=1", "a 3 0 b 2 1 a has the newest data.$"),
-        ("2 x=1", "3 x=2, 3 compact", f"{UNPROVEN}.* b lacks data from a. 1 key .*: `x`.* Then choose b"),
+        ("2 x=1", "3 x=2, 3 compact", f"{UNPROVEN}.* b can lack data from a. 1 key .*: `x`.* Then choose b"),
         ("2 x=1, 3 y=1", "2 x=1, 4 compact", f"b 4 1 {UNPROVEN}.* Then choose b"),
         ("2 x=1, 3 y=1", "2 x=1, 3 compact, 4 z=1", "No file has all the data"),
         ("2 x=1, 3 x, 4 y=1", "4 y=1, 4 compact, 5 x=2", f"{UNPROVEN}.* Then choose b"),
@@ -110,6 +110,12 @@ def test_damage_is_no_missing_key(keys: list[bytes], end: bytes, row: str, tmp_p
     file.write_bytes(file.read_bytes() + end)
 
     assert row in words(compared(tmp_path, "db"), tmp_path)
+
+
+def test_a_database_without_buckets_is_empty(tmp_path: Path) -> None:
+    written(tmp_path, meta(8, 2), meta(9, 2), leaf({}))
+
+    assert "db 1 0" in words(compared(tmp_path, "db"), tmp_path)
 
 
 def test_a_page_must_have_its_own_number(tmp_path: Path) -> None:
@@ -173,6 +179,8 @@ def missing(folder: Path, wal: str, now: str, restored: str = "") -> Result:
         ("x=2", "2 x=1, 3 x", "2 x=1", "conflict, put x 2"),
         ("x=2 y=1", "2 x=1, 2 compact", "2 x=1", "put x 2, put y 1"),
         ("x=2 y=1", "2 x=1, 3 compact", "2 x=1", "put x 2, unsure, put y 1"),
+        ("x=4 x=5", "2 x=4, 3 x=5", "2 x=4", ""),
+        ("x=1 y=1", "2 x=1", "2 x=1", "put y 1"),
         ("x=2 x=3", "2 x=1, 3 x=2", "2 x=1", "put x 3"),
     ],
 )

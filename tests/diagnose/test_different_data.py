@@ -17,7 +17,7 @@ def test_nodes_that_keep_their_databases_do_not_count_as_repaired() -> None:
     text = as_text(diagnosed(OUTAGES / "keptdb-35"), 1000)
 
     assert text.startswith("n2 and n3 started with an empty log, but kept their databases.")
-    assert re.search("first: Stop the clients.*cp -a.*hashkv.*snapshot restore.*other files", text, re.DOTALL)
+    assert re.search("first: Stop the clients.*cp -a.*hashkv.*snapshot restore.*Other files", text, re.DOTALL)
     assert not re.search("without its data|works with other nodes again|endpoint health|lack its old data", text)
 
 

@@ -39,7 +39,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "last-container-with-alarm", "last-containers-in-one-file", "last-container-joins-late", "last-containers-forced-out",
 "old-ca-on-one-node", "last-containers-with-old-ca", "copy-of-the-leader", "last-containers-two-wiped",
 "last-containers-with-higher-quota", "first-voter-waited-alone", "old-leader-meets-empty-cluster", "unreadable-wal-34",
-"majority-rolled-back", "rolled-back-with-another-leader",
+"majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
 """
@@ -70,6 +70,8 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("unreadable-wal-34", "n1, n2 and n3 stopped: some of their data files", "doesn't know this error"),
         ("majority-rolled-back", "n1 and n2 restarted with older copies of their data", "seems to be over"),
         ("rolled-back-with-another-leader", "raftlab etcd databases", "A rule of Raft is broken"),
+        ("typo-then-crash", "first: If n3 is still down, start it", "first: Correct the address"),
+        ("full-and-one-down", "5. If n3 is still down, start it", "5. Shrink"),
         ("copy-of-the-leader", "can't tell whether n2 still has a majority", "with a majority"),
         ("last-containers-two-wiped", "n2 and n3 started without their data and formed a", "whether the cluster is"),
         ("last-containers-with-higher-quota", "first: If each node's limit is now far above", "first: Save a snapshot"),

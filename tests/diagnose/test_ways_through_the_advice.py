@@ -45,7 +45,7 @@ def test_a_database_that_the_new_cluster_has_used_never_gets_its_old_wal_back() 
 @pytest.mark.parametrize(
     ("folder", "goal"),
     [
-        ("wrong-directory", "If you also need keys from other files"),
+        ("wrong-directory", "Other files or old data"),
         ("no-databases", "When the cluster works again, check your newest keys"),
     ],
 )
@@ -135,7 +135,7 @@ def test_a_restored_node_with_the_old_keys_needs_no_second_restore() -> None:
     (number,) = re.findall(r"If the old keys are there, go to step (\d+)\.", text)
 
     assert re.search(
-        f"  {number}. If you also need keys.*add each node that this cluster lacks.*hashkv", text, re.DOTALL
+        f"  {number}. Other files or old data.*add each node that this cluster lacks.*hashkv", text, re.DOTALL
     )
 
 

@@ -325,7 +325,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: |-
         Use the node's old data and usual flags. Don't force a new cluster. If a damaged node stops at once, go on with the next node.
         Don't start a node without `.wal` files: it can look healthy, but lack entries.
-      risk: "Risk: don't start the nodes together. A leader with a new database can overwrite the last copy of your old keys."
+      risk: "Risk: don't start the nodes together. They would elect a leader, and this leader can overwrite the last copy of your old keys."
     - &choose-file  # Every rebuild chooses its file with this step. The nodes must be down, or their files can change.
       - &compare-files
         text: "{?!two_versions}For a rebuild, choose the file with the newest data. This command finds it."
@@ -348,7 +348,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         risk: "Risk: you lose all changes that are not in DB, even confirmed ones. Keep the copies."
         reason: "A node's database can lack the last confirmed writes. Each restored node becomes a voter, even if it was a learner. The new cluster can have fewer nodes: leave the others out of ALL, and keep them stopped. For Kubernetes, add `--bump-revision 1000000000 --mark-compacted`, if your `etcdutl` has these flags. If an earlier restore used `--bump-revision N`, add 1000000000 to N, and use the sum for this flag."
       - &put-keys
-        text: "{?two_versions}If you also need keys from other files, copy these keys to the repaired cluster. Do this for one file at a time."
+        text: "{?two_versions}Other files or old data directories can have keys that the repaired cluster lacks. Copy these keys, from one file at a time."
         wipes: true
         command: |-
           etcdctl --endpoints=CLIENT_URL snapshot save now.db
@@ -365,8 +365,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: `writes.sh` can repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            If the old cluster was restored after you saved DB, leave out `--after DB`.
-            Lines that begin with `#` don't run, but they can be confirmed writes. Remove the `#` before each command that you need. Kubernetes writes only transactions, and all of these are such lines.
+            Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
+            Lines that begin with `#` don't run, but they can be confirmed writes. Remove the `#` before each command that you need. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
             To run the commands, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`. From the snapshot until this run, clients must not write.
         - &last-writes
           <<: *newer-writes
@@ -375,7 +375,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
           reason: |-
-            Each WAL can have confirmed writes that no database has. Take one old cluster at a time. If raftlab says that the WALs differ, give it only one directory at a time.
+            Each WAL can have confirmed writes that no database has. If the nodes had different data, give raftlab only one directory at a time.
             Lines that begin with `#` don't run, but they can be confirmed writes. Remove the `#` before each command that you need. If two clusters have changed the same key, only your clients know which value is right.
             To run the commands, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`. From the snapshot until this run, clients must not write.
         - <<: *last-writes
@@ -390,7 +390,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         text: If you have restored or added nodes, check that all nodes have the same hash. Also read your oldest and your newest keys. Then start the clients.
         purpose: compare-hashes
         command: etcdctl endpoint hashkv --cluster
-        reason: If the hashes stay different, keep all data. Stop the nodes, and find the best database with `raftlab etcd databases`. Then restore each node from it (see `raftlab guide real-etcd`).
+        reason: The output must have a line for each node. If the hashes stay different, keep all data. Stop the nodes, and find the best database with `raftlab etcd databases`. Then restore each node from it (see `raftlab guide real-etcd`).
       - &watchers
         purpose: restart-watchers
         text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
@@ -562,7 +562,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - *repair
   damaged-files:
     - &copy {text: "{?!rebuild_is_certain}Copy the data directory of {node} to a safe place.", command: "cp -a {data_dir} BACKUP_DIR"}
-    - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, put the file back while {node} isn't running. If all nodes can run then, skip the next steps."
+    - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, put the file back while {node} isn't running. If all nodes run after that, skip the next steps."
       stops: [node]
       reason: You can overwrite the empty `db` that etcd has made in its place.
     - text: "{?!behind}{?!bad_sum}{?!bad_length}{?!database}Check whether somebody has moved or deleted files from {node}'s folders `member/snap` and `member/wal`. If you find these files, put them back and start {node}."
@@ -739,6 +739,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl endpoint status --cluster -w table
       reason: The column `ENDPOINT` shows the URLs. The leader has `true` in the column `IS LEADER`.
     - text: "{?!back}Shrink the database file on one node at a time. Do this on the leader last."
+      stops: [voters]
       command: etcdctl defrag --endpoints=CLIENT_URL
       reason: By default, `etcdctl` waits only 5 s. For a large database, add `--command-timeout=5m`.
       risk: "Risk: a node doesn't answer during its `defrag`."
@@ -793,6 +794,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If the other nodes are a healthy majority, keep their cluster. Stop {node}, remove it from their cluster, and add it again."
       wipes: true
       purpose: add-node
+      skips_through: new-cluster
       risk: "Risk: if clients have written to {node} since its restore, the other nodes lack these writes. Keep {node}'s data directory, so that you can repeat these writes. Until {node} runs again, another failure can stop the cluster."
       command: |-
         etcdctl member list -w table

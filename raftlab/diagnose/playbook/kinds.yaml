@@ -118,8 +118,8 @@ empty-majority:
     - "{?has_unknown_database}{nodes} started without <nodes:its|their> data, or only without <nodes:its WAL|their WALs>, and formed a new cluster."
     - "{nodes} started without <nodes:its|their> data and formed a new, empty cluster."
   effect:
-    - "The databases differed: {high_revision} had revision {high_revision.revision}, but the new leader {low_revision} had only {low_revision.revision}. etcd skips a new entry if its database has already applied this index. So writes can time out."
-    - "At least {high_revision} still had a database with keys. The nodes can have different data now. etcd skips a new entry if its database has already applied this index. So writes can time out."
+    - "The databases differed: {high_revision} had revision {high_revision.revision}, but the new leader {low_revision} had only {low_revision.revision}. etcd skips a new entry if its database has already applied an entry with the same number. So writes can time out."
+    - "At least {high_revision} still had a database with keys. The nodes can have different data now. etcd skips a new entry if its database has already applied an entry with the same number. So writes can time out."
     - "{?has_unknown_database}From {time} on, writes can time out, or the old keys can be missing. Perhaps these keys are still on {other_voters}."
     - "{?has_unknown_database}From {time} on, writes can time out, or the old keys can be missing."
     - "From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {other_voters}."
@@ -178,7 +178,7 @@ kept-database:
   when: [find_kept_databases]
   unless: [empty-majority, lost-commits, rolled-back]
   headline: "{nodes} started with an empty log, but kept <nodes:its database|their databases>."
-  effect: "At {empty_vote.time}, a node with an empty log voted for {empty_vote.peer}. So this leader can lack confirmed writes. A snapshot from the leader can replace the database that a node has kept. Otherwise etcd skips a new entry if its database has already applied this index. So the nodes can have different data, even if all look healthy."
+  effect: "At {empty_vote.time}, a node with an empty log voted for {empty_vote.peer}. So this leader can lack confirmed writes. A snapshot from the leader can replace the database that a node has kept. Otherwise etcd skips a new entry if its database has already applied an entry with the same number. So the nodes can have different data, even if all look healthy."
   steps:
     high_revision: "{high_revision} starts with revision {high_revision.revision}."
     first: "{first} starts with an empty log."

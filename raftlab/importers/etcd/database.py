@@ -128,7 +128,7 @@ def read_database(path: Path) -> Database:
 def read_keys(path: Path) -> Keys:
     """Read all keys of a backup, or of a node's `member/snap/db`."""
     with _opened(path) as pages:
-        facts = dict(pages.bucket(dict(pages.items(pages.root))[b"meta"]))
+        facts = dict(pages.named(b"meta"))
         (compacted,) = _REVISION.unpack_from(facts.get(b"scheduledCompactRev", bytes(8)))
         last: dict[bytes, Version] = {}
         revision, history = max(compacted, 1), set()
@@ -148,7 +148,7 @@ def read_changes(path: Path, versions: dict[bytes, Version]) -> list[Change]:
 
 def _changes(pages: _Pages) -> Iterator[Change]:
     """Yield the changes of keys, the newest one first."""
-    for place, data in pages.bucket(dict(pages.items(pages.root))[b"key"]):
+    for place, data in pages.named(b"key"):
         fields, (revision,) = message(data), _REVISION.unpack_from(place)
         value = None if place[_PLACE_BYTES:] else octets(fields, 5)
         yield Change(revision, octets(fields, 1), value, has_lease=bool(integer(fields, 6)))
@@ -202,6 +202,11 @@ class _Pages:
         if own_number != number or flags not in (_IS_BRANCH, _IS_LEAF):
             raise ValueError
         return page + self._file.read(min(more_pages * self._size, _MOST_BYTES))
+
+    def named(self, name: bytes) -> Iterator[tuple[bytes, bytes]]:
+        """Yield the keys and values of the bucket with this name."""
+        buckets = dict(self.items(self.root))  # A start that fails can leave a database without these buckets.
+        return self.bucket(buckets[name]) if buckets.keys() & {b"key", b"meta"} else iter(())
 
     def bucket(self, value: bytes) -> Iterator[tuple[bytes, bytes]]:
         """Yield a bucket's keys and values. A small bucket has its page inside `value`."""

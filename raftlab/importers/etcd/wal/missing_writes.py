@@ -17,7 +17,7 @@ State = Literal["missing", "present", "skipped", "outdated", "conflict", "unsure
 """How a write fits the cluster. Only a missing write runs. The list leaves out a write that is present."""
 _WARNINGS: Final[dict[State, str]] = {
     "missing": "",
-    "skipped": tr("The cluster has never had this value. It has the result of a later write in this list."),
+    "skipped": tr("The cluster has a later write of this key from this WAL, but it has never had this value."),
     "unsure": tr("Perhaps a client has changed or deleted this key since then. `compact` has removed the proof."),
     "outdated": tr("The cluster once had this result, and has changed the key since then."),
     "conflict": tr(
@@ -41,10 +41,11 @@ def missing_writes(writes: Sequence[Write], cluster: Keys, restored_revision: in
         if version.revision > restored_revision:
             own[key].append(version.value_hash)
 
+    remembers_all = not (cluster.compacted or restored_revision)  # Then `own` has each value that a key has ever had.
     states: dict[int, set[State]] = defaultdict(set)  # A deletion can have a state for each key in its range.
     for key, pairs in changes.items():
         current = cluster.value_hash(key)
-        key_states = _states([it for _, it in pairs], own[key], current, remembers_all=not cluster.compacted)
+        key_states = _states([it for _, it in pairs], own[key], current, remembers_all=remembers_all)
         is_untouched = key in cluster.last and not own[key]
         if cluster.compacted > restored_revision and not is_untouched:
             key_states = ["unsure" if it == "missing" else it for it in key_states]
@@ -78,7 +79,7 @@ def _states(listed: list[Result], own: list[Result], current: Result, *, remembe
     A write can run only if these own changes are exactly the writes before it. Then it overwrites nothing else.
     """
     had = {None, *own}
-    if listed[-1] == current and (own or current is None):
+    if listed[-1] == current and (own or current is None or {*listed} == {current}):
         return ["skipped" if own and remembers_all and it not in had else "present" for it in listed]
     ends = range(len(listed), len(own) - 1, -1) if own else [0]
     done = next((it for it in ends if listed[it - len(own) : it] == own), None)
