@@ -136,7 +136,7 @@ def test_only_these_sentences_of_the_lessons_are_left_out() -> None:
     assert {it for text in texts for it in sentences_of(text) if not plain(it) and it[0] != "("} <= {
         'Press "Watch" (`enter`).',
         'First press "Cut the network" (`/`).',
-        'For n3, choose "not in the cluster" (`m`).',
+        'When you change n3 (`m`), choose "not in the cluster".',
         'You can watch the run again: press "Back" (`b`), and then "Watch again" (`t`).',
         'On a small screen, "term 1" becomes `t1`.',
         'On a small screen, "term 1" becomes `t1` or `1`.',
