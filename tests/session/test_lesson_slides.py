@@ -1657,7 +1657,7 @@ def test_a_follower_has_the_new_value_before_its_answer_leaves() -> None:
     answer = next(at for at, it in enumerate(slides) if it.sheet.sentence.startswith("n3 answers Carol"))
 
     flights = [(it.source, it.text) for slide in slides[:answer] for it in slide.sheet.act.flights]
-    assert flights[-3:] == [("n2", "heartbeat"), ("n3", "n3"), ("n2", "entry 4")]
+    assert flights[-3:] == [("n2", "heartbeat"), ("n3", "n3"), ("n2", "index 4")]
     assert slides[answer - 1].values.of_node["n3"] == "3"
     assert slides[answer - 1].sheet.act.flights[0].stays
 
@@ -1727,3 +1727,35 @@ def test_a_followers_request_for_the_commit_index_stays_in_the_picture() -> None
 
 def test_a_list_in_the_middle_of_a_lesson_has_the_title_of_its_cluster() -> None:
     assert first_scene("single-server-changes", "two-majorities").sentence == "Any change is allowed"
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "words", "owners"),
+    [
+        ("single-server-changes", "own-term-first", "3 of the 4 old voters had to store it", []),
+        ("single-server-changes", "why-at-once", "So each side has a majority", ["n1", "n2"]),
+        ("single-server-changes", "why-at-once", "Now both sides have a majority", ["n1", "n2"]),
+        ("reads", "no-votes", "So n3 can't win", []),
+        ("reads", "exam-restart", "So n3 can't win yet", []),
+        ("reads", "exam-restart", "If n2 voted at once", []),
+        ("reads", "exam-handover", "n2 leads, but n1 doesn't know", ["n2"]),
+        ("partial-partitions", "stuck", "n1 and n5 have the entry", ["n1"]),
+    ],
+)
+def test_the_bars_of_a_slide_belong_to_the_nodes_that_its_text_is_about(
+    lesson: str, step: str, words: str, owners: list[str]
+) -> None:
+    sheet = next(it for it in step_show(lesson, step).sheets if words in it.sentence + it.reason)
+
+    assert sorted(it.node for it in sheet.act.end.bars) == owners
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "has_keys"),
+    [("single-server-changes", "own-term-first", False), ("reads", "provoke", False), ("figure-7", "build-f", True)],
+)
+def test_a_task_lists_its_actions_only_if_the_window_has_keys_for_it(lesson: str, step: str, has_keys: bool) -> None:
+    slides = step_show(lesson, step).slides
+
+    told = " ".join(part for it in slides for part in (it.sheet.sentence, it.sheet.reason, *it.text))
+    assert ("You can" in told) == has_keys

@@ -60,7 +60,7 @@ def look_of(message: m.Message, sender: str, node: str) -> MessageLook:
         case m.ReadIndex():
             kind, text = "ask", "?"
         case m.ReadIndexReply():
-            text = tr("entry {read_index}", read_index=message.read_index)
+            text = tr("index {read_index}", read_index=message.read_index)
     return MessageLook(Flight(kind, sender, node, text, message.term), candidate, lit, near)
 
 

@@ -8,8 +8,10 @@ from msgspec import Struct
 from msgspec.structs import astuple, replace
 
 from raftlab.core.model import CRASHED
+from raftlab.core.quorum import is_quorum
 from raftlab.core.widths import words_to_read
-from raftlab.scene.reach import has_majority
+from raftlab.scene.acts.director import majority_bars
+from raftlab.scene.reach import config_of, has_majority, reached
 from raftlab.scene.scene import Flying, Scene
 from raftlab.scene.sheet import Sheet, SheetShow
 from raftlab.scene.show import WORD_MS
@@ -19,6 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from raftlab.core.model import Cluster
+    from raftlab.scene.acts.director import Act
     from raftlab.scene.picture import Picture
     from raftlab.scene.show import Show
     from raftlab.scene.story.beat import Beat, Question
@@ -86,6 +89,28 @@ def with_tables(slide: Slide, timeline: Timeline, position: int, *, has_room_for
 def has_needless_bars(beat: Beat, cluster: Cluster) -> bool:
     """Return whether a beat's bars only say that the leader reaches a majority. That explains no result of a task."""
     return beat.is_about("stays") and has_majority(cluster) and not cluster.has_cut_link()
+
+
+def with_fitting_bars(act: Act, beat: Beat, cluster: Cluster, *, is_task: bool) -> Act:
+    """Return the act with bars that suit the text of a slide.
+
+    A run's last picture loses a lone bar if its caption is about other nodes. After a task, it also loses
+    the lone bar of an old leader. An election's caption can name an old leader that has a majority on the other side
+    of a partition. Then that leader gets a bar, too.
+    """
+    caption, owners = f"{beat.sentence} {beat.reason}", {it.node for it in act.end.bars}
+    old = {it.name for it in act.end.rows if it.role == "old"}
+    if beat.is_about("stays") and len(owners) == 1:
+        if not any(it in caption for it in owners) or (is_task and owners <= old):
+            return act.changed(lambda it: replace(it, bars=()))
+    elif beat.is_about("elect.win") and owners:
+        for name in sorted(old - owners):
+            near = reached(cluster, name)
+            if name in caption and owners.isdisjoint(near) and is_quorum(config_of(cluster, name), near):
+                bars = majority_bars(cluster, name, near, cluster.nodes[name].current_term or 0, "reaches")
+                added = (replace(it, title="", has_ticks=False) for it in bars)
+                act = replace(act, end=replace(act.end, bars=(*act.end.bars, *added)))
+    return act
 
 
 class SlideScene(Scene, frozen=True, kw_only=True):

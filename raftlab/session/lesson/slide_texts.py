@@ -27,10 +27,17 @@ _REMARK: Final = re.compile(rf"[(（][^()（）]*{_KEY}(?:[^()（）]|{_KEY})*[)
 """This matches a remark in brackets that names a key."""
 _NOT_FOR_SLIDES: Final = re.compile(f"{_BUTTON}|^ ?On a small screen|^在小屏幕上")  # not translated
 """This matches a sentence that makes no sense without a button, or on a projector."""
+_LIST_OF_ACTIONS: Final = re.compile(rf"(?:You can |你还?可以)(?:[^.。]*?{_KEY}){{2}}[^.。]*[.。]")  # not translated
+"""This matches a sentence that offers several actions, each with its key."""
 
 
 def sentences_of(paragraph: str) -> list[str]:
     return [it.strip() for it in _SENTENCE.findall(paragraph)]
+
+
+def without_list_of_actions(text: str) -> str:
+    """Return a task's text without a sentence such as "You can write (`p`), and cut the network (`/`)."."""
+    return _LIST_OF_ACTIONS.sub("", text)
 
 
 def paragraphs(text: str) -> tuple[str, ...]:

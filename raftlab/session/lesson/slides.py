@@ -18,7 +18,7 @@ from raftlab.scene.acts.director import Act
 from raftlab.scene.acts.messages import HEARTBEAT
 from raftlab.scene.details.checks import with_check_answer
 from raftlab.scene.lecture.details import without_covered_groups
-from raftlab.scene.lecture.slides import Slide, has_needless_bars, with_tables
+from raftlab.scene.lecture.slides import Slide, has_needless_bars, with_fitting_bars, with_tables
 from raftlab.scene.measure import fits_one_line
 from raftlab.scene.picture import COLUMNS, Picture, Row
 from raftlab.scene.scene import LETTERS, STAYS_AT, Flying
@@ -30,9 +30,10 @@ from raftlab.session.lesson.details import add_details
 from raftlab.session.lesson.outlook import Outcome, outcome
 from raftlab.session.lesson.show import LessonShow
 from raftlab.session.lesson.shown_position import result_position
-from raftlab.session.lesson.slide_texts import paragraphs, plain, sentences_of
+from raftlab.session.lesson.slide_texts import paragraphs, plain, sentences_of, without_list_of_actions
 from raftlab.session.lesson.tables import tables_for
 from raftlab.session.part import Task
+from raftlab.session.presenter.offers import has_keys_for
 from raftlab.tutor.lesson import Give
 from raftlab.view.markdown import blocks
 
@@ -64,7 +65,8 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     # The lesson's title can be a rule that this step's cluster breaks.
     has_own_title = len(step.show) == 1 and step in play.lesson.steps[1:-1]
     heading = play.words.clusters[step.show[0]] if has_own_title else play.words.title
-    slides = _text_slides(page, words.text, title=heading) or [_with_caption(page, heading)]
+    text = without_list_of_actions(words.text) if step.allow and not _can_try(_task(play, 0, title)) else words.text
+    slides = _text_slides(page, text, title=heading) or [_with_caption(page, heading)]
     if is_only_text and show.board and step.board not in (it.board for it in play.lesson.steps[:-1]):
         slides.insert(0, replace(_page(show), title=play.label))  # The summary has a table of its own.
     if step is play.lesson.steps[0]:
@@ -227,6 +229,11 @@ def _task(play: LessonPlay, last_slide: int, goal: str) -> Task:
     return Task(play.step.allow, needed, _proposed(play.step), offered, last_slide, goal, reasons, judge)
 
 
+def _can_try(task: Task) -> bool:
+    """Return whether a teacher can try a task in the window."""
+    return bool(task.offered) or has_keys_for(task)
+
+
 def _outcome_of_try(step: LessonStep, first: int, timeline: Timeline, last: int) -> Outcome:
     """Return whether the events after position `first` and up to `last` solve or fail a task that has one cluster."""
     name, news = step.show[0], islice(timeline.events(first + 1), last - first)
@@ -310,6 +317,8 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
         act = with_check_answer(replace(act, flights=tuple(replace(it, stays=True) for it in act.flights)))
     elif play.step.is_task and play.verdict is not None and has_needless_bars(beat, lane.state()):
         act = act.changed(lambda it: replace(it, bars=()))
+    else:
+        act = with_fitting_bars(act, beat, story.timeline.state(pictured), is_task=play.step.is_task)
     slide = Slide(
         Sheet(beat.sentence, beat.reason, act=act), title, moment, beat, lead_in=story.lead_in(number), tables=tables
     )
