@@ -1387,7 +1387,7 @@ def test_a_removed_node_keeps_its_label_when_it_starts_an_election() -> None:
     show.finish()
 
     for picture in (before, show.players[0].scene().after):
-        assert [row.group for row in picture.rows] == ["removed, doesn't know"] * 2 + ["", "", ""]
+        assert [row.group for row in picture.rows] == ["removed, unaware"] * 2 + ["", "", ""]
 
 
 @pytest.mark.parametrize(("step", "shows_term"), [(6, False), (7, True)])

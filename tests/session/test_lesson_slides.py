@@ -1715,7 +1715,7 @@ def test_the_clock_of_a_paused_leader_runs_on_and_the_limit_of_its_lease_keeps_i
 def test_a_removed_node_keeps_its_label_during_the_next_change() -> None:
     labels = [it.sheet.act.end.row("n3").group for it in step_show("single-server-changes", "exam-replace").slides]
 
-    assert [label for label, _ in groupby(labels)] == ["", "not in the cluster", "removed, doesn't know"]
+    assert [label for label, _ in groupby(labels)] == ["", "not in the cluster", "removed, unaware"]
 
 
 def test_a_followers_request_for_the_commit_index_stays_in_the_picture() -> None:

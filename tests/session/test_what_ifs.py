@@ -193,7 +193,7 @@ def test_nobody_commits_the_joint_entry_if_two_new_voters_crash_at_the_question(
 def test_removed_nodes_have_a_label_that_learners_lack() -> None:
     removed, learners = (scene_after("joint-consensus", it, "").after.rows for it in ("steps down", "get the log"))
 
-    assert [it.group for it in removed[:4]] == ["n1: removed", "removed, doesn't know", "removed, doesn't know", ""]
+    assert [it.group for it in removed[:4]] == ["n1: removed", "removed, unaware", "removed, unaware", ""]
     assert not any(it.group for it in learners)
 
 
@@ -330,7 +330,7 @@ def test_a_removed_node_has_its_label_in_a_what_if() -> None:
     show = presenter_after("joint-consensus", "n1 adds entry 4", "1 c").player.show
     rows = show.act(len(show.beats) - 1).end.rows
 
-    assert [it.group for it in rows if it.is_learner and it.status == "up"] == ["removed, doesn't know"] * 2
+    assert [it.group for it in rows if it.is_learner and it.status == "up"] == ["removed, unaware"] * 2
 
 
 def test_a_node_wins_before_it_drops_the_membership_change() -> None:

@@ -34,7 +34,7 @@ def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
     def label(node: Node) -> str:
         if node.name in voters_of(node.config):
-            return tr("removed, doesn't know")
+            return tr("removed, unaware")
         return tr("{node}: removed", node=node.name)
 
     def labelled(picture: Picture) -> Picture:

@@ -33,7 +33,7 @@ _MOST_WITHOUT_CLICK: Final = 20
 _WORDS: Final = tr(
     "A crown marks the **leader**. An **entry** is one change to the data, such as `x=1`. "
     "A node's row of entries is its **log**. A **committed** entry is safe for ever. Until then, its boxes are dashed. "
-    "“1 of 5 confirmed” counts only the leader: it is still waiting for the others to say “I have stored it”."
+    "A counter such as “1 of 5 confirmed” counts the leader, and each node that has answered “I have it”."
 )
 _prepared: list[Player] = []
 
