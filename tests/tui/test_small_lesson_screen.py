@@ -435,7 +435,7 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
         ("joint-consensus", 10, "s enter", "reaches 4 of 4 old, 3 of 3 new n2"),
         ("snapshots", 5, "", "· gone"),
         ("joint-consensus", 9, "s n", "(n4)"),
-        ("reads", 7, "2 enter", "n3 can't win"),
+        ("reads", 7, "2 enter", "n2 can't vote 5 to 305 ms"),
         ("raft-and-paxos", 8, "", "3 of 5 promised ballot 4"),
         ("etcd-from-zero", 2, "down " * 6 + "e 1 0 0 0 enter", "ETCD_ELECTION_TIMEOUT=1000"),
         ("etcd-from-zero", 2, "e n 7 enter", "ETCD_NAME=n7"),
@@ -511,7 +511,7 @@ async def test_your_right_answer_gets_a_tick() -> None:
         ("commit", 10, "question_mark", "show the solution", 0),
         ("odd-node-sizing", 3, "slash 1 2 enter n", "test the cluster with p.", 1),
         ("uses", 7, "1 enter n", "✓lock,file=bob", 3),
-        ("uses", 6, "", "lock=alice @L1", 3),
+        ("uses", 6, "", "✓lock=alice@L1", 3),
         ("a-real-outage", 9, "1 down", "term 2: lease is not expired", 1),
     ],
 )

@@ -542,10 +542,10 @@ def test_enter_goes_forwards_after_a_click_on_previous_picture(visit):
 
 def test_each_typed_digit_goes_into_the_next_field_of_the_lock(visit):
     page = at_step(visit, "final-exam", "lock")
-    page.get_by_label("Votes that n4 needs").wait_for()
+    page.get_by_label("how many votes does it need").wait_for()
 
     page.keyboard.type("3, 5\t239")
-    page.get_by_label("that would vote for n4").click()
+    page.get_by_label("How many votes does n4 get").click()
     page.keyboard.type("4\n")
 
     page.get_by_text("The door opens.").wait_for(timeout=20_000)
@@ -587,10 +587,10 @@ def test_a_phone_shows_the_gap_between_two_times(visit):
     page = visit("#/learn/reads", 390, 844, storage=progress, reduced_motion="reduce")
     page.get_by_text("No: the lease must end earlier.").click()
     page.keyboard.press("Enter")
-    page.get_by_text("from 305 ms").wait_for()
+    page.get_by_text("5 to 305 ms").wait_for()
 
-    lease, voting = (page.locator(".sheet i").nth(it).bounding_box() for it in (0, 2))
-    assert 3 < voting["x"] - lease["x"] - lease["width"] < 7
+    lease, no_vote = (page.locator(".sheet i").nth(it).bounding_box() for it in (2, 3))
+    assert 3 < no_vote["x"] + no_vote["width"] - lease["x"] - lease["width"] < 7
 
 
 def test_a_short_command_stays_on_one_line(visit):
