@@ -61,8 +61,8 @@ def _verdict(databases: dict[Path, Keys]) -> list[str]:
     # Copies of one database would repeat the same lines.
     files = [it for it, keys in databases.items() if it == next(name for name in databases if databases[name] == keys)]
     lines = [_gap_words(gap) for it in files for gap in _different(gaps_of(it, databases))]
-    choose = tr("Restore the file whose data you need most. Keep the other files: you can copy their keys later.")
     if not file:
+        choose = tr("Restore the file whose data you need most. Keep the other files: you can copy their keys later.")
         return [tr("No file has all the data."), *lines, choose]
     return [
         tr("raftlab can't prove which file is the newest, because `compact` has removed old changes."),
@@ -85,6 +85,7 @@ def _different(gaps: list[Gap]) -> Iterator[Gap]:
 
 
 def _gap_words(gap: Gap) -> str:
+    """Return a line that says which keys a file lacks."""
     keys = listed([f"`{printable(it)}`" for it in gap.keys[:_EXAMPLES]])
     lack = tr("{file} lacks data from {other}.") if gap.is_proven else tr("{file} can lack data from {other}.")
     which = tr_count(

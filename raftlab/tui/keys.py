@@ -105,7 +105,7 @@ class KeyLine(Cells):
         self.is_tight = is_tight
         self.is_shaded = True  # Below a shaded pane, the line needs the normal background.
         self.short_labels: dict[str, str] = {}
-        self.savings: tuple[str, ...] = ()  # These are actions.
+        self.savings: tuple[str, ...] = ()  # Each item is the action of a key.
         self._status = ""
         self._places: dict[tuple[range, int], str] = {}  # A click in these columns of this line runs this action.
 

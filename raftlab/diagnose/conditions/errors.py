@@ -26,7 +26,7 @@ def add_end_of_alarm(case: Case) -> None:
 
 
 def _earlier_restart(case: Case) -> Sign | None:
-    """Return the last restart before the case, if no line shows a node that raises the alarm. It can be older."""
+    """Return the last restart before the case, if no line shows who raised the alarm. The alarm can be older."""
     start = case.history.last("started", end_us=case.start_us)
     return None if not start or start.has_no_data or any(it.logged.owner for it in case.signs) else start
 

@@ -155,7 +155,8 @@ def _down_after_signal(history: ClusterHistory, signal: Sign) -> Sign | None:
     Return None if nothing shows an end, and the node's port is still in use: then the shutdown still goes on.
     """
     node = signal.node
-    ends = (history.first(it, node, signal.at_us) for it in ("ended", "started"))  # A new ID has no "ended" before it.
+    # If the node returns with a new ID, only its start shows that the old process has ended.
+    ends = (history.first(it, node, signal.at_us) for it in ("ended", "started"))
     ended = min(filter(None, ends), key=lambda it: it.at_us, default=None)
     period = signal.at_us, ended.at_us if ended else EVER
     own = (it for it in history.all("line", node, *period) if _CLOSES_CONNECTION.search(it.logged.text))

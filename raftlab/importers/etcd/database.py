@@ -58,7 +58,7 @@ class Database(NamedTuple):
 
 
 class Version(NamedTuple):
-    """A key has got a value at this revision. After a deletion, `value_hash` is None."""
+    """A key has had this value since this revision. After a deletion, `value_hash` is None."""
 
     revision: int
     value_hash: int | None
@@ -74,7 +74,7 @@ class Change(NamedTuple):
 
     @property
     def version(self) -> Version:
-        """Return what this change leaves behind. Only the hash is kept, because a database can have gigabytes."""
+        """Return the key's new version. We keep only the value's hash, because a database can have gigabytes."""
         return Version(self.revision, None if self.value is None else hash(self.value))
 
 
