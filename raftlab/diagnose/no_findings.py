@@ -24,6 +24,10 @@ _ONLY_REMOVED: Final = tr(
     "To see the state of the cluster, give raftlab the log files of the other nodes."
 )
 _TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.")
+_OLD_ALARM: Final = tr(
+    "An alarm from before these files can still be on, because a restart doesn't end it. "
+    "To check this, run `etcdctl alarm list`."
+)
 
 
 def _lasting_disconnection(known: Evidence) -> Sign | None:
@@ -60,7 +64,14 @@ def without_findings(known: Evidence) -> Diagnosis:
         return Diagnosis(True, sentences(tr("Nothing went wrong."), leads, facts))
     verdict = tr("Apart from that, raftlab found no trouble in these files.") if transfers else _NO_TROUBLE
     test = sentences(_UNSEEN_TROUBLE, known.old_etcd, _TEST_REQUEST if history.is_etcd else "")
-    return Diagnosis(True, sentences(transfers, verdict, leads, facts, test))
+    alarm = _OLD_ALARM if history.is_etcd and _all_begin_with_a_restart(history) else ""
+    return Diagnosis(True, sentences(transfers, verdict, leads, facts, test, alarm))
+
+
+def _all_begin_with_a_restart(history: ClusterHistory) -> bool:
+    """Return whether each node's first start is with old data, and the node has no leader before it."""
+    starts = [history.first("started", it) for it in history.files]
+    return all(it and it.term and not history.last_with_leader(it.node, it.at_us) for it in starts)
 
 
 def _lasting_leader(known: Evidence) -> Sign | None:

@@ -39,6 +39,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "last-container-with-alarm", "last-containers-in-one-file", "last-container-joins-late", "last-containers-forced-out",
 "old-ca-on-one-node", "last-containers-with-old-ca", "copy-of-the-leader", "last-containers-two-wiped",
 "last-containers-with-higher-quota", "first-voter-waited-alone", "old-leader-meets-empty-cluster", "unreadable-wal-34",
+"last-containers-replaced-and-alone", "last-containers-hide-an-alarm",
 "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
@@ -63,6 +64,8 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
 @pytest.mark.parametrize(
     ("folder", "right", "wrong"),
     [
+        ("last-containers-replaced-and-alone", "n2 seems to lead the cluster of n2 and n3", "n2 was removed"),
+        ("last-containers-hide-an-alarm", "An alarm from before these files can still be on", "seems to be over"),
         ("old-ca-on-one-node", "Then restart only n1.", "undo the change"),
         ("last-containers-with-old-ca", "n1 was cut off, probably because only n2 and n3 got a new CA", "n3's own CA"),
         ("first-voter-waited-alone", "n3 forced n1 and n2 to move to term 6", "without their data"),

@@ -156,6 +156,7 @@ REBUILD = "copy each node's data.*one node at a time.*etcd databases.*--skip-has
         ("leader-behind", "n1 had revision 41.*n3 had only 31.*etcd databases", "new-keys.db` has"),
         ("forced-behind", "choose the old cluster, stop.*keys.sh", "in Base64"),
         ("stale-survivor", REBUILD, "--force-new-cluster|`member/snap` away on"),
+        ("two-databases", "`fatal error: fault` … `go.etcd.io/bbolt`", "in bolt"),
         ("two-databases", "copy each node's data.*`member/snap` away", "nobody could write for at least"),
         ("removed-survivor", f"{REBUILD}.*need n3, keep a copy", "Restore a backup only"),
         ("partly-restored", "Only the old data directories.*--skip-hash-check.*keys.sh", "save FILE"),

@@ -57,7 +57,9 @@ def with_lasting_names(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
         for node_id, address in _ID_AND_ADDRESS.findall(sign.logged.text):
             names.setdefault(node_id, names.get(address, address))
     if any(it.name == "other-cluster" for it in signs):
-        names |= _names_by_url(timeline.header.peer_urls, names)
+        other_ids = _names_by_url(timeline.header.peer_urls, names)
+        old_removals |= {it.position for it in signs if it.name == "removed" and it.node in other_ids}
+        names |= other_ids
     for sign in signs:
         _rename(sign, names)
     return sorted(ends + [it for it in signs if it.position not in old_removals], key=attrgetter("position"))

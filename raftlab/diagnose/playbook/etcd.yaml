@@ -57,7 +57,7 @@ signs:
   disk-error: ['(?P<full>(write|open|mkdir) \S+: no space left on device)', '(?P<write_fails>failed to save Raft hard state)…input/output error', '(?P<at_start>cannot access data directory)…(?P<read_only>read-only file system)', 'no space left on device|(?P<read_only>read-only file system)|input/output error|disk quota exceeded|(?P<size_limit>file too large)']
   file-limit: ['file descriptors are used|file descriptor limit|(?P<ran_out>too many open files)']
   no-memory: ['cannot allocate memory|out of memory']
-  memory-fault: ['^fatal: (?P<error>fatal error: fault)(?P<in_bolt> \(in bolt\))?']
+  memory-fault: ['^fatal: (?P<error>fatal error: fault)(?P<in_bolt> … \S*bolt)?']
   aborted: ['^fatal: (?P<signal>SIG[A-Z]+): ']
   no-access: ['^fatal: error listing data dir: {directory…}', '^fatal: failed to list data directory \(dir: (?P<directory>.+?), error: ', '^fatal: …(error listing data dir|failed to list data dir|cannot (access|write to) \w+ directory|/member…(permission denied|operation not permitted|(is|not) a directory))']
   alarm-removed: ['alarm disarmed']

@@ -51,8 +51,8 @@ def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) ->
         if not (reason or wrapping.stamp):
             facts.lines[-1].fact.is_untimed = True
         return NOTHING_NEW if reason and _repeats_a_panic(facts, text) else reason
-    if _CALL_IN_BOLT.match(line):
-        _add_place_of_fault(facts, number)
+    if call := _CALL_IN_BOLT.match(line):
+        _add_place_of_fault(facts, number, call[0].decode("utf-8", "replace").rstrip("."))
     found = BARE_MATTERS.match(line) if wrapping.stamp else None
     if found is None:
         return NOT_RAFT if wrapping.stamp else NOT_ETCDS
@@ -62,11 +62,11 @@ def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) ->
     return _raft(facts, number, text, "", wrapping)
 
 
-def _add_place_of_fault(facts: FileFacts, number: int) -> None:
-    """If a fault comes just before this line, add to its text that it has happened in the database library."""
+def _add_place_of_fault(facts: FileFacts, number: int, library: str) -> None:
+    """If a fault comes just before this line, add the name of the database library from this line to its text."""
     last = facts.lines[-1].fact if facts.lines else None
     if last and last.args == (_FAULT,) and number <= last.line + _FIRST_CALLS:
-        last.args = (f"{_FAULT} (in bolt)",)  # not translated
+        last.args = (f"{_FAULT} … {library}",)
 
 
 def _repeats_a_panic(facts: FileFacts, text: str) -> bool:
