@@ -1229,7 +1229,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: "etcdctl member remove {new_id}"
       reason: You can add the new node again when it is ready to start.
     - text: "{?!back}If there is still no leader and {new_voter} isn't running, start {new_voter} with `--initial-cluster-state=existing`. The cluster expects {new_voter} at `{new_address}`."
-      reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including {new_voter}. Without a majority, you can't remove {new_voter} or change its address."
+      reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including {new_voter}. Without a majority, you can't remove {new_voter} or change its address. After the repair, remove each voter that you can't start again."
     - text: "{?!back}{?!new_address}If there is still no leader and {new_voter} isn't running, start {new_voter} with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
       reason: *all-urls
     - <<: *before-rebuild
