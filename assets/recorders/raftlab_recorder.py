@@ -52,6 +52,8 @@ class Record:
     def __init__(self, state, clock=None):
         if not callable(state):
             raise TypeError("Record needs a function. Pass it without `()`: Record(self.raftlab)")
+        if not (clock is None or callable(clock)):
+            raise TypeError("`clock` must be a function, such as `lambda: sim.now`")
         self.clock = clock or time.time
         self.state, self.boot, self.lock = state, time.time_ns(), threading.RLock()
         self.line, self.log, self.disk = {"first": 1}, [], None

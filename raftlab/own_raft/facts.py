@@ -10,6 +10,7 @@ from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.invariants.recorded.logs import LONGEST_COMMAND
 from raftlab.core.log import Log
+from raftlab.importers.own_raft.timers import needs_snapshot
 from raftlab.language import listed, sentences, tr, tr_count
 
 Table = tuple[tuple[str, str, str], ...]
@@ -87,15 +88,15 @@ class Facts:
         )
 
     def _needs_snapshot(self) -> str:
-        """Return sentences about a running node whose next entry is in the last winner's snapshot. Or return ""."""
-        index = self.logs[self.leader].snapshot_index
+        """Return sentences about a running node that needs the last winner's snapshot. Or return ""."""
+        leaders = self.logs[self.leader]
         for node in sorted(self.running):
-            if (last := self.logs[node].last_index) < index:
+            if needs_snapshot(self.logs[node], leaders):
                 text = tr(
-                    "The log of {node} ends at index {last}, but {leader} has a snapshot up to entry {index}. "
-                    "So {node} needs InstallSnapshot to catch up with {leader}."
+                    "{leader} has a snapshot up to entry {index}, and {node} doesn't have this entry of {leader}. "
+                    "So {node} needs InstallSnapshot to catch up."
                 )
-                return text.format(node=node, last=last, leader=self.leader, index=index)
+                return text.format(node=node, leader=self.leader, index=leaders.snapshot_index)
         return ""
 
     def end_table(self, commits: Mapping[str, int]) -> Table:

@@ -24,6 +24,7 @@ NEXT_ITEM: Final = "\n• "
 """A note can end with a list. This text comes before each item."""
 _LOST_DATA: Final = ("Commit Is Final", "Leader Completeness", "State Machine Safety")
 """If one of these rules breaks, the cluster has lost a committed entry."""
+_MOST_FIELDS: Final = 5
 _UNCHECKED: Final = {
     Assumption.ENTRIES: tr(
         "The field `log` leaves out some entries up to index `last`. So raftlab can't check the rules about logs and "
@@ -61,6 +62,12 @@ _UNCHECKED: Final = {
 
 def notes_on(recording: Recording, trace: Imported) -> Iterator[str]:
     """Yield the notes for a recording, in reading order."""
+    if unknown := recording.unknown_fields():
+        yield tr(
+            "raftlab doesn't know {fields} in the recording, and ignores such fields. "
+            "If a name is wrong, correct it: `raftlab guide own-raft` shows the right names.",
+            fields=listed(f"`{it}`" for it in unknown[:_MOST_FIELDS]),
+        )
     back_at_zero = {it.node for it in recording.states if it.term == 0 and it.previous.term > 0 and not it.dead}
     if 2 * len(back_at_zero) > len(recording.nodes):
         yield tr(
@@ -70,10 +77,9 @@ def notes_on(recording: Recording, trace: Imported) -> Iterator[str]:
     # A late or kept vote can look like a missing line, so its hint comes before the doubts about the recorder.
     has_odd_vote = bool(recording.verdict.late_votes) or any(recording.kept_votes())
     is_explained = assumption is Assumption.EVERY_CHANGE and has_odd_vote and not trace.doubt
-    # A wrong vote after a restart looks like a missing line, too. But the broken rule already explains this vote.
-    if assumption is Assumption.EVERY_CHANGE and any(
-        it.state.restarted and it.state.has_new_vote for it in recording.verdict.violations
-    ):
+    # A wrong vote or term after a restart looks like a missing line, too. But the broken rule already explains it.
+    restarts = (it.state for it in recording.verdict.violations if it.state.restarted)
+    if assumption is Assumption.EVERY_CHANGE and any(it.has_new_vote or it.term < it.previous.term for it in restarts):
         assumption = None
     if len(recording.nodes) == 1:
         yield tr(
@@ -102,6 +108,11 @@ def notes_on(recording: Recording, trace: Imported) -> Iterator[str]:
         yield _UNCHECKED[Assumption.EVERY_CHANGE]
     if not recording.verdict.violations:
         yield from _saving_notes(recording)
+        if recording.omits_before:
+            yield tr(
+                "The recording has snapshots, but not the field `before`. So raftlab can't check a snapshot's term. "
+                "Record the term of the snapshot's last entry in `before`."
+            )
 
 
 def only_lacks_leader(recording: Recording, trace: Imported) -> bool:

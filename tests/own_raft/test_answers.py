@@ -2004,6 +2004,26 @@ def test_the_facts_name_a_running_node_that_needs_a_snapshot(path, end, is_named
     assert ("So c needs InstallSnapshot" in text) == is_named
 
 
+@pytest.mark.parametrize(("own", "is_named"), [("111", True), ("12", False)])
+def test_a_long_log_with_a_conflict_needs_a_snapshot_too(path, own, is_named):
+    changes = (
+        f"{SECOND}; a log=111; b log=12; c log=12; b commit=2; b first=3 before=2; a term=2 role=follower vote=none"
+    )
+
+    assert ("So a needs InstallSnapshot" in said(path, f"{changes}; a log={own}")) == is_named
+
+
+@pytest.mark.parametrize(("field", "has_note"), [("", True), ("before=1", False)])
+def test_a_note_says_that_snapshots_lack_their_term(path, field, has_note):
+    assert ("can't check a snapshot's term" in said(path, f"{STORED}; a commit=1; a first=2 {field}")) == has_note
+
+
+def test_a_note_names_misspelt_fields(path):
+    path.write_text(recording(STORED).replace('"commit"', '"is_down": false, "befor": 0, "commit"'))
+
+    assert any("doesn't know `is_down` and `befor`" in it for it in check(path).notes)
+
+
 def test_a_leader_must_not_accept_entries_from_an_older_leader(path):
     path.write_text(recording(f"{SECOND}; a log=11; b log=11"))
 

@@ -62,6 +62,11 @@ def test_a_state_in_place_of_a_function_gets_an_explanation(new_record, state):
         new_record(state)
 
 
+def test_a_time_in_place_of_a_clock_gets_an_explanation(new_record, state):
+    with pytest.raises(TypeError, match="`clock` must be a function"):
+        new_record(state.copy, clock=0)
+
+
 def test_another_thread_gets_the_lock_only_after_the_block(new_record, state):
     record, results = new_record(state.copy), []
 

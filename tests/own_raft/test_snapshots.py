@@ -102,7 +102,8 @@ def test_entries_that_move_at_a_snapshot_are_the_first_advice(tmp_path, log):
     rule = check(recorded(tmp_path, leader, copy)).first.rule
 
     assert rule.look_at == "Look at the code that takes or installs a snapshot."
-    assert "At run.jsonl:11, a records a new snapshot. Its last index changes from 4 to 5" in rule.advice
+    assert "At run.jsonl:11, a records a new snapshot, and the last command in its log moves" in rule.advice
+    assert "from index 4 to 5" in rule.advice
     assert "takes or installs" not in " ".join(rule.otherwise)
 
 

@@ -178,10 +178,10 @@ def termless_snapshot(recording: Recording, trace: Imported) -> PossibleBug | No
     if not recording.termless_snapshot:
         return None
     state, before = recording.termless_snapshot
-    text = stored("A node has a snapshot, but `before` is {term}.")
+    text = stored("{node} has a snapshot, but `before` is {term}.")
     advice = stored(
-        "`before` must be the term of the snapshot's last entry, so at least 1. Check that you record this term. "
-        "Also check that your code keeps it after InstallSnapshot and after a restart."
+        "`before` must be the term of the snapshot's last entry, so at least 1. "
+        "Check that your code keeps this term after InstallSnapshot and after a restart, and that you record it."
     )
     return _bug("termless-snapshot", recording, trace, state, text, advice, term=before)
 
@@ -257,8 +257,8 @@ def moved_entries(violation: Violation, recording: Recording) -> str:
         copies = [it for it in old if (it.term, it.text) == (last.term, last.text)]  # A test can repeat one command.
         if last.text and copies == [was_last] and log.snapshot_index < was_last.index != last.index:
             text = stored(
-                "At {place}, {node} records a new snapshot. Its last index changes from {old} to {new}, but its last "
-                "command stays the same. When the node shortens its log, each remaining entry must keep its index. "
+                "At {place}, {node} records a new snapshot, and the last command in its log moves from index {old} to "
+                "{new}. When the node shortens its log, each remaining entry must keep its index. "
                 "Also check the recorded field `first`."
             )
             return state.fill_in(text, place=recording.place(state), old=was_last.index, new=last.index)

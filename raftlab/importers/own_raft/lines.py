@@ -11,6 +11,7 @@ from msgspec import Meta, Struct
 
 from raftlab.core.errors import TraceError
 from raftlab.importers.imported import FileReport
+from raftlab.importers.printable import printable
 from raftlab.importers.source import LINE_BYTES
 from raftlab.importers.stamps import LAST_S
 from raftlab.language import stored, tr
@@ -98,6 +99,12 @@ def decode_lines(texts: list[bytes], report: FileReport) -> list[FileLine]:
             file=file,
         )
     return lines
+
+
+def unknown_fields(text: bytes) -> list[str]:
+    """Return the names in a valid line that are no fields of `Line`."""
+    names = msgspec.json.decode(as_text(text), type=dict[str, msgspec.Raw])
+    return [printable(it) for it in names if it not in Line.__struct_fields__]
 
 
 def as_text(raw: bytes) -> str:

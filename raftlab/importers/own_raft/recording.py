@@ -15,7 +15,7 @@ from raftlab.core.model import FOLLOWER, LEADER
 from raftlab.core.origin import OWN_RAFT, Doubt, Origin
 from raftlab.importers.imported import FileReport
 from raftlab.importers.own_raft.clusters import split
-from raftlab.importers.own_raft.lines import FileLine, decode_lines
+from raftlab.importers.own_raft.lines import FileLine, decode_lines, unknown_fields
 from raftlab.importers.own_raft.states import states_of
 from raftlab.importers.printable import printable
 from raftlab.language import stored, tr
@@ -46,6 +46,7 @@ class Recording(Struct, kw_only=True):
     cut_short: str  # a warning about an incomplete file, or ""
     clusters: int  # the number of clusters in the files
     termless_snapshot: tuple[State, int] | None  # the first state with a snapshot whose `before` is 0 or less
+    omits_before: bool  # The recording has snapshots, but no snapshot has the field `before`.
     sets_before: bool  # Some snapshot has a `before` other than 0, which is the default value in Go and Java.
     starts_with_zero: bool  # Each node has a line in term 0, and all these lines have a vote for S0.
 
@@ -67,6 +68,11 @@ class Recording(Struct, kw_only=True):
             return None
         rule, state = self.verdict.doubts[assumption]
         return Doubt(state.node, rule, self.place(state))
+
+    def unknown_fields(self) -> list[str]:
+        """Return the fields in the first line that raftlab doesn't know."""
+        first = self.states[0]
+        return unknown_fields(self.texts[first.file][first.line - 1])
 
     def has_only_starts(self) -> bool:
         """Return whether the lines show one cluster with no mistake, and only starts and crashes."""
@@ -140,6 +146,7 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
         cut_short=cut_short,
         clusters=len(clusters),
         termless_snapshot=next(((it, before) for it, before in snapshots if before is not None and before <= 0), None),
+        omits_before={before for _, before in snapshots} == {None},
         sets_before=any(before for _, before in snapshots),
         starts_with_zero=first_votes == {(it, "S0") for it in nodes},
     )
