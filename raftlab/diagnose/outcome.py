@@ -220,11 +220,11 @@ def surely_wrong_us(sign: Sign) -> int:
 
 
 def _is_removed_later(case: Case) -> bool:
-    """Return whether the node failed or didn't answer, and somebody then removed it."""
+    """Return whether the node failed, was late or didn't answer, and somebody then removed it."""
     if kinds()[case.kind].until and case.has("exits"):
         return case.node in case.history.gone(case.last.at_us)
     is_silent = case.kind in ("unreachable", "connection-broke", "other-id")
-    return is_silent and case.node in case.history.gone(case.start_us)
+    return (is_silent or case.first.name == "heartbeat-late") and case.node in case.history.gone(case.start_us)
 
 
 def _shown_us(case: Case) -> int:

@@ -33,7 +33,7 @@ def how_all_ended(known: Evidence, cases: list[Case]) -> str:
     outcomes = [known.outcomes[it] for it in cases]
     if outcomes[-1].state is State.RECONNECTED:
         text = tr(
-            "At {time}, other nodes are connected to {nodes} again. "
+            "At {time}, connections to {nodes} work again. "
             "Perhaps this trouble has ended, but the files end too soon to prove it."
         )
         time = known.time(max(it.sign.at_us for it in outcomes if it.sign))

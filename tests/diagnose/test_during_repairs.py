@@ -39,7 +39,8 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "last-container-with-alarm", "last-containers-in-one-file", "last-container-joins-late", "last-containers-forced-out",
 "old-ca-on-one-node", "last-containers-with-old-ca", "copy-of-the-leader", "last-containers-two-wiped",
 "last-containers-with-higher-quota", "first-voter-waited-alone", "old-leader-meets-empty-cluster", "unreadable-wal-34",
-"last-containers-replaced-and-alone", "last-containers-hide-an-alarm",
+"last-containers-replaced-and-alone", "last-containers-hide-an-alarm", "restored-without-the-added-node",
+"late-leader-is-removed",
 "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
@@ -66,6 +67,9 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
     [
         ("last-containers-replaced-and-alone", "n2 seems to lead the cluster of n2 and n3", "n2 was removed"),
         ("last-containers-hide-an-alarm", "An alarm from before these files can still be on", "seems to be over"),
+        ("restored-without-the-added-node", "The restored cluster doesn't contain 91f3aa", "was a mistake: “Somebody"),
+        ("late-leader-is-removed", "whether somebody removed n1 on purpose", "Check whether n1 gets enough CPU"),
+        ("others-join-the-restored", "Keep each old data directory", "Stop n1, remove it"),
         ("old-ca-on-one-node", "Then restart only n1.", "undo the change"),
         ("last-containers-with-old-ca", "n1 was cut off, probably because only n2 and n3 got a new CA", "n3's own CA"),
         ("first-voter-waited-alone", "n3 forced n1 and n2 to move to term 6", "without their data"),
@@ -77,7 +81,11 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("full-and-one-down", "5. If n3 is still down, start it", "5. Shrink"),
         ("copy-of-the-leader", "can't tell whether n2 still has a majority", "with a majority"),
         ("last-containers-two-wiped", "n2 and n3 started without their data and formed a", "whether the cluster is"),
-        ("last-containers-with-higher-quota", "first: If each node's limit is now far above", "first: Save a snapshot"),
+        (
+            "last-containers-with-higher-quota",
+            "first: If you have already raised each node's",
+            "first: Save a snapshot",
+        ),
         ("replaced-after-the-start", "n2 is down", "--force-new-cluster"),
         ("replaced-after-the-start", "n2 is down", "19 s later"),
         ("downgrade-undone", "the cluster needed etcd 3.5", "--pre-vote"),
@@ -517,6 +525,13 @@ def test_the_leader_of_an_own_cluster_breaks_no_rule_in_rotated_files(tmp_path: 
     folder = partial("alone-then-adds-a-voter", {"n1": 40, "n2": 40, "n3": 40}, tmp_path)
 
     assert "two leaders" not in CliRunner().invoke(main, ["diagnose", str(folder)]).stdout
+
+
+def test_files_of_clusters_that_ignore_each_other_get_a_real_cluster_id(tmp_path: Path) -> None:
+    partial("last-containers-replaced-and-alone", {"n1": 0}, tmp_path)
+    partial("learner-alone", {"n2": 0}, tmp_path)
+
+    assert "The cluster IDs are 727178" in CliRunner().invoke(main, ["diagnose", str(tmp_path)]).stdout
 
 
 def test_a_copy_of_a_log_file_that_begins_with_an_unknown_flag_is_skipped(tmp_path: Path) -> None:

@@ -82,7 +82,7 @@ def test_right_after_new_connections_the_user_checks_before_replacing_certificat
     text = said(cut("renewed-certificates", "03:57:43", tmp_path))
 
     assert "no sign that this trouble has ended" not in text
-    assert "At 03:57:39, other nodes are connected to n1, n2 and n3 again." in text
+    assert "At 03:57:39, connections to n1, n2 and n3 work again." in text
     assert "Do this first: Check whether" in text
 
 

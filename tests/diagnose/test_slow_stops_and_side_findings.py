@@ -91,7 +91,7 @@ def test_a_new_connection_after_the_last_refusal_can_be_a_repair(tmp_path: Path)
 
     text = answer(tmp_path, f"healthy; {refusals}; 30.1 c connects a")
 
-    assert "At 02:00:30, other nodes are connected to c again. Perhaps this trouble has ended" in text
+    assert "At 02:00:30, connections to c work again. Perhaps this trouble has ended" in text
     assert "Do this first: Check whether all nodes are healthy" in text
 
 

@@ -31,6 +31,9 @@ def with_change_check(known: Evidence, finding: Finding, changes: list[Change], 
     suspects = [it for it in _suspects(known.history, finding, changes, main_us) if not is_undone(known.history, it)]
     removed = known.ids_removed_since(main_us)  # A removal undoes the change that added the node.
     suspects = [it for it in suspects if not (it.is_membership and it.node in removed.intersection(it.sign.members))]
+    if known.ending.all_restored:  # A restore replaces all earlier lists of voters.
+        restore_us = max(it.at_us for it in known.history.all("started") if it.restored)
+        suspects = [it for it in suspects if not (it.is_membership and it.sign.at_us < restore_us)]
     if not suspects:
         return finding
     first, *rest = suspects

@@ -47,7 +47,7 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
         advice = system.advice.get("added-again" if known.unused_new_ids(case.node) else "removed-later", advice)
     elif outcome.state is State.PERHAPS_REPAIRED and any(it.wipes and fill(it.text, values) for it in advice):
         advice = system.advice["perhaps-repaired"] + advice
-    elif is_restored and case.has("exits") and _is_left_out(known, case.node):
+    elif is_restored and (case.has("exits") or case.kind == "unreachable") and _is_left_out(known, case.node):
         advice = system.advice.get("left-out", advice)
     without_id = known.ids_removed_since(case.first.at_us)
     if case.node in without_id:

@@ -43,11 +43,7 @@ _PLACEHOLDERS: Final = {
         "and without `--wal-dir`."
     ),
     "NEW_ID": tr("NEW_ID is the ID of the added node in `etcdctl member list`."),
-    "OLD_DIR": tr(
-        "OLD_DIR is a data directory that a node used before the repair, or its copy. "
-        "Give one directory for each node, with spaces between them. "
-        "If a node has several old directories, begin with the oldest one. Then repeat this step with each newer one."
-    ),
+    "OLD_DIR": tr("OLD_DIR is a data directory that a node used before the repair, or its copy."),
     "OLD_WAL": tr("OLD_WAL is the earlier value of `--wal-dir`."),
     "OTHER_NODE": tr("OTHER_NODE is the address of another node."),
     "PEER": tr("PEER.crt is the file that `--peer-cert-file` names."),

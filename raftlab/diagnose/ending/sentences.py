@@ -76,7 +76,7 @@ SENTENCES: Final = (
 )
 STARTING: Final = tr(
     "{starting} began to start, but the files don't show that <starting:it|they> finished. "
-    "Perhaps <starting:it hangs|they hang>."
+    "Perhaps <starting:it hangs|they hang>, or the files end too soon."
 )
 LAST_LEADER: Final = (
     tr("{?enough}{?changes}Before the shutdown, the last known leader is {leader}."),

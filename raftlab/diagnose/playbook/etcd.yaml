@@ -218,6 +218,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       starts: [still_stopped]
       purpose: start-if-down
     - &health {text: Check that all nodes are healthy., command: etcdctl endpoint health --cluster}
+    - text: "{?two_versions}Keep each old data directory. It can have keys that the repaired cluster lacks."
+      reason: "`raftlab etcd keys` lists these keys, and `raftlab etcd writes` lists the last writes in a WAL. See `raftlab guide real-etcd`."
   undone:
     - text: Somebody has already undone the change of {undone_flags}. Check that all nodes are healthy. Do the next steps only if the trouble goes on or returns.
       command: etcdctl endpoint health --cluster
@@ -365,7 +367,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: `writes.sh` can repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
+            Give one directory for each node, with spaces between them. If a node has several old directories, begin with the oldest one. Then repeat this step with each newer one. Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
             Lines that begin with `#` don't run, but they can be confirmed writes. Remove the `#` before each command that you need. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
             To run the commands, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`. From the snapshot until this run, clients must not write.
         - &last-writes
@@ -375,7 +377,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
           reason: |-
-            Each WAL can have confirmed writes that no database has. If the nodes had different data, give raftlab only one directory at a time.
+            Each WAL can have confirmed writes that no database has. If the nodes had the same data, give one directory for each node, with spaces between them. Otherwise give only one directory at a time, and begin with the oldest one. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
             Lines that begin with `#` don't run, but they can be confirmed writes. Remove the `#` before each command that you need. If two clusters have changed the same key, only your clients know which value is right.
             To run the commands, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`. From the snapshot until this run, clients must not write.
         - <<: *last-writes
@@ -726,7 +728,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: |-
         etcdctl endpoint status --cluster -w table
         etcdctl alarm disarm
-    - {text: "{?!back}{?!defragmented}{?start_in_alarm}If each node's limit is now far above the size of its database, remove the alarm and skip the next steps.", command: etcdctl alarm disarm}
+    - {text: "{?!back}{?!defragmented}{?start_in_alarm}If you have already raised each node's limit far above the size of its database, only remove the alarm. Then skip the next steps.", command: etcdctl alarm disarm}
     - {text: "{?!back}Save a snapshot as a backup. The next steps free space in the database.", purpose: save-snapshot, command: etcdctl snapshot save FILE, reason: *new-file}
     - text: "{?!back}If you have keys that you don't need, delete them with `etcdctl del`. Then look up the current revision."
       command: etcdctl endpoint status -w json
@@ -951,7 +953,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *forces-again
     - {<<: *same-hashes, text: "{?!was_alone}After the repair, check that all nodes have the same hash. Stop the clients for this check."}
   certificate-expired:
-    - text: Replace each certificate that has expired. Don't restart a running node until you have done this.
+    - text: Replace each certificate that has expired. Don't restart a running node until you have done this. The command below shows a certificate's dates.
       purpose: before-restarts
       command: openssl x509 -noout -dates -in PEER.crt
       reason: A restart closes the connections that still work. With kubeadm, `kubeadm certs renew all` replaces the certificates. If no certificate has expired, check the dates of the CA file and the clock of every node.
@@ -1229,7 +1231,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: "etcdctl member remove {new_id}"
       reason: You can add the new node again when it is ready to start.
     - text: "{?!back}If there is still no leader and {new_voter} isn't running, start {new_voter} with `--initial-cluster-state=existing`. The cluster expects {new_voter} at `{new_address}`."
-      reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including {new_voter}. Without a majority, you can't remove {new_voter} or change its address. After the repair, remove each voter that you can't start again."
+      reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including {new_voter}. If {new_voter} has never run, you can choose its name. Without a majority, you can't remove {new_voter} or change its address. After the repair, remove each voter that you can't start again."
     - text: "{?!back}{?!new_address}If there is still no leader and {new_voter} isn't running, start {new_voter} with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
       reason: *all-urls
     - <<: *before-rebuild

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final, Protocol
 
 from raftlab.core.errors import SeveralClustersError
 from raftlab.importers.etcd.log import reader as log
-from raftlab.importers.etcd.names import Names
+from raftlab.importers.etcd.names import ANOTHER, Names
 from raftlab.importers.etcd.rotation import join_rotated
 from raftlab.importers.etcd.second_process import without_borrowed_ids
 from raftlab.importers.etcd.status import reader as status
@@ -71,7 +71,8 @@ def _check_one_cluster(names: Names) -> None:
         if file not in known and last not in left:  # If a node has left this cluster, its file links both.
             names.set_cluster(file, last)
     clusters: dict[str, list[str]] = {}
-    for cluster, files in names.clusters.items():
+    # The last of the linked clusters gives its id to all of them, and ANOTHER is no real id.
+    for cluster, files in sorted(names.clusters.items(), key=lambda it: it[0] != ANOTHER):
         linked = [it for it in clusters if set(clusters[it]).intersection(files)]
         linked_files = [file for it in linked for file in clusters.pop(it)]
         clusters[cluster] = list(dict.fromkeys(linked_files + files))
