@@ -961,6 +961,21 @@ def test_a_slow_request_arrives_if_the_learner_lets_time_pass() -> None:
     assert "Alice's request changed `file`" in show.play.verdict.words
 
 
+def test_a_task_goes_on_after_a_new_leader_has_refused_a_change() -> None:
+    show = course_step("single-server-changes", "own-term-first")
+    change = ChangeMembers(("n2", "n3", "n4"), ())
+    show.do(change)
+    show.finish()
+    assert show.players[0].scene().sentence == "n2 refuses the membership change."
+
+    for command in (Propose("x=2"), change):
+        show.do(command)
+        show.finish()
+
+    assert show.play.verdict is not None
+    assert show.play.verdict.right
+
+
 def test_a_membership_change_without_a_beat_is_committed_before_the_next_change() -> None:
     show = LessonShow(LessonPlay(*open_lesson("single-server-changes"), Progress(), "exam-replace"))
 
@@ -992,7 +1007,7 @@ def test_no_term_looks_like_a_commit_index(step: str) -> None:
         (
             "single-server-changes",
             "own-term-first",
-            [Propose("x=2"), ChangeMembers(("n2", "n3", "n4"), ("n1", "n5"))],
+            [Propose("x=2"), ChangeMembers(("n2", "n3", "n4"), ("n1",))],
             "still-learner",
         ),
     ],
@@ -1034,18 +1049,18 @@ def small_pictures(show: LessonShow, height: int) -> list[list[str]]:
     return [drawing.draw(story.scene(it, story.result_ms(it))).lines() for it in range(len(story.beats))]
 
 
-@pytest.mark.parametrize("step", ["not-started", "two-majorities", "only-one", "exam-replace", "first-change"])
-def test_a_caption_names_the_new_voters_only_when_the_picture_has_them(step: str) -> None:
+@pytest.mark.parametrize(("step", "node"), [("two-majorities", "n1"), ("two-changes", "n2"), ("exam-replace", "n1")])
+def test_a_caption_names_the_new_voters_only_when_the_picture_has_them(step: str, node: str) -> None:
     story = solved("single-server-changes", step).players[0].show
     number, beat = next(it for it in enumerate(story.beats) if it[1].kind == "conf.new")
 
-    assert story.scene(number, story.reading_ms(number)).sentence == "n1 changes its list of voters."
+    assert story.scene(number, story.reading_ms(number)).sentence == f"{node} changes its list of voters."
     assert story.scene(number, story.result_ms(number)).sentence == beat.sentence
 
 
 @pytest.mark.parametrize("height", [10, 11, 12])
 def test_a_crown_is_not_drawn_into_the_line_of_a_partition(height: int) -> None:
-    lines = small_pictures(solved("single-server-changes", "why-at-once"), height)[-1]
+    lines = small_pictures(solved("single-server-changes", "two-majorities"), height)[-1]
 
     assert sum(CROWN in it for it in lines) == 2
     assert CROWN not in next(it for it in lines if "no connection" in it)

@@ -15,7 +15,7 @@ from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
-from raftlab.scene.lecture.slides import Slide
+from raftlab.scene.lecture.slides import Slide, with_fitting_bars
 from raftlab.scene.measure import fits_one_line
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
@@ -519,7 +519,7 @@ def test_the_many_keys_of_a_task_dont_hide_its_goal() -> None:
         ("vote-rule", "exam-early-election", "One question is left", "Only its leader n1 has"),
         ("vote-rule", "exam-count-votes", "Nodes c and g", "longer"),
         ("etcd-from-zero", "why-alone", "At first", "`shop-2`"),
-        ("etcd-from-zero", "member-add", "Why could n1", "with the old list of voters"),
+        ("etcd-from-zero", "member-add", "The answer is", "with the old list of voters"),
     ],
 )
 def test_a_slide_is_clear_without_the_slide_before_it(lesson: str, step: str, sentence: str, words: str) -> None:
@@ -1235,7 +1235,7 @@ def test_two_different_committed_entries_at_one_index_get_red_frames() -> None:
 
 
 def test_the_label_modified_raft_doesnt_hide_the_sentence_that_a_slide_refers_to() -> None:
-    words = words_at("single-server-changes", parts_of("single-server-changes")[2].name, "So the two leaders")
+    words = words_at("single-server-changes", "two-majorities", "So the two leaders")
 
     assert "modified Raft" in words
     assert "These two majorities" in words
@@ -1732,9 +1732,8 @@ def test_a_list_in_the_middle_of_a_lesson_has_the_title_of_its_cluster() -> None
 @pytest.mark.parametrize(
     ("lesson", "step", "words", "owners"),
     [
-        ("single-server-changes", "own-term-first", "3 of the 4 old voters had to store it", []),
-        ("single-server-changes", "why-at-once", "So each side has a majority", ["n1", "n2"]),
-        ("single-server-changes", "why-at-once", "Now both sides have a majority", ["n1", "n2"]),
+        ("single-server-changes", "own-term-first", "it needed 3 of 4 voters", []),
+        ("single-server-changes", "overlooked", "n1 and n4 are 2 of 3 voters in n1's list", ["n1"]),
         ("reads", "no-votes", "So n3 can't win", []),
         ("reads", "exam-restart", "So n3 can't win yet", []),
         ("reads", "exam-restart", "If n2 voted at once", []),
@@ -1748,6 +1747,18 @@ def test_the_bars_of_a_slide_belong_to_the_nodes_that_its_text_is_about(
     sheet = next(it for it in step_show(lesson, step).sheets if words in it.sentence + it.reason)
 
     assert sorted(it.node for it in sheet.act.end.bars) == owners
+
+
+def test_an_old_leader_with_a_majority_gets_a_bar_if_the_caption_of_an_election_names_it() -> None:
+    slides = step_show("single-server-changes", "two-majorities").slides
+    slide = next(it for it in slides if it.beat and it.beat.is_about("elect.win"))
+    timeline, position = slide.moment
+    beat = replace(slide.beat, reason="n1 still reaches 3 of its 5 voters.")
+
+    act = with_fitting_bars(slide.sheet.act, beat, timeline.state(position), is_task=False)
+
+    assert [it.node for it in slide.sheet.act.end.bars] == ["n2"]
+    assert [it.node for it in act.end.bars] == ["n2", "n1"]
 
 
 @pytest.mark.parametrize(

@@ -212,9 +212,9 @@ def membership_at(step: str) -> Membership:
 
 
 def test_only_the_column_says_whether_a_node_is_a_learner() -> None:
-    screen = MembersScreen(membership_at("own-term-first"), with_joint=False)  # n5's own list has n5 as a voter.
+    screen = MembersScreen(membership_at("overwritten"), with_joint=False)  # n4's own list has n4 as a voter.
 
-    assert (screen.label("n2"), screen.label("n5")) == ("♛ n2 leader", "  n5")
+    assert (screen.label("n2"), screen.label("n4")) == ("♛ n2 leader", "  n4")
 
 
 def test_the_first_move_makes_a_voter_a_learner_and_a_learner_a_voter() -> None:

@@ -86,7 +86,7 @@ async def test_an_answered_question_stays_with_the_chosen_option() -> None:
     ("lesson", "step", "keys", "top"),
     [
         ("exactly-once", 2, "1 enter n", "Alice sends add x 1 again."),
-        ("single-server-changes", 4, "1 enter n", "After we cut off n2 and n3"),
+        ("single-server-changes", 4, "1 enter n", "How many voters are in n1's list"),
         ("disks", 4, "s n", "Goal: Get two leaders"),
     ],
 )
@@ -103,14 +103,15 @@ async def test_a_short_table_stays_visible_above_a_long_text() -> None:
         assert "The best-known user" in words_on(app)
 
 
-async def test_a_restarted_node_shows_its_old_list_of_voters_and_becomes_a_second_leader() -> None:
-    async with showing(lambda: screen_at("single-server-changes", 6), SMALL) as (app, pilot):
-        assert "n2 uses the list (n1 n2 n3 n4 n5)" in " ".join(words_on(app).split())
+async def test_the_table_shows_the_lists_of_two_leaders_before_and_after_a_change() -> None:
+    async with showing(lambda: screen_at("single-server-changes", 5), SMALL) as (app, pilot):
+        assert "n2 uses the list (n1 n2 n3 n4)" in " ".join(words_on(app).split())
 
         await pilot.press("2", "enter", "n")
 
-        assert "n2 uses the list (n1 n2 n3) reaches 2 of 3" in " ".join(words_on(app).split())
-        assert "n2 becomes the leader" in words_on(app)
+        assert "n1 uses the list (n1 n3 n4) reaches 2 of 3" in " ".join(words_on(app).split())
+        assert "n2 uses the list (n2 n3 n4) reaches 2 of 3" in " ".join(words_on(app).split())
+        assert "n2 commits its list" in words_on(app)
 
 
 async def test_equal_entries_look_equal_and_a_failed_transaction_looks_different() -> None:
@@ -298,21 +299,23 @@ async def test_the_goal_stays_visible_when_an_animation_takes_lines_from_the_tex
 
 
 @pytest.mark.parametrize(
-    ("lesson", "keys", "top"),
+    ("lesson", "step", "keys", "top"),
     [
-        ("reads", "p enter n", "Now cause a stale read"),
-        ("single-server-changes", "slash 1 enter n", "Here a safety rule"),
-        ("single-server-changes", "slash 1 enter", "Commit two different entries"),
+        ("reads", 3, "p enter n", "Now cause a stale read"),
+        ("single-server-changes", 2, "slash 1 enter n", "Here a safety rule"),
+        ("single-server-changes", 2, "slash 1 enter", "Commit two different entries"),
     ],
 )
-async def test_while_you_act_the_task_begins_with_a_whole_paragraph(lesson: str, keys: str, top: str) -> None:
-    async with showing(lambda: screen_at(lesson, 3), SMALL) as (app, pilot):
+async def test_while_you_act_the_task_begins_with_a_whole_paragraph(
+    lesson: str, step: int, keys: str, top: str
+) -> None:
+    async with showing(lambda: screen_at(lesson, step), SMALL) as (app, pilot):
         await pilot.press(*keys.split())
 
         assert words_in(app, "#text").strip().startswith(top)
 
 
-@pytest.mark.parametrize(("lesson", "step", "keys"), [("single-server-changes", 3, ""), ("disks", 4, "c 2 space")])
+@pytest.mark.parametrize(("lesson", "step", "keys"), [("single-server-changes", 2, ""), ("disks", 4, "c 2 space")])
 async def test_the_last_line_offers_space_while_the_run_waits(lesson: str, step: int, keys: str) -> None:
     async with showing(lambda: screen_at(lesson, step), SMALL) as (app, pilot):
         await pilot.press(*keys.split())
@@ -350,7 +353,7 @@ async def test_a_dialog_covers_neither_the_task_nor_its_table(lesson: str, step:
 
 
 async def test_in_a_wide_window_a_dialog_stays_beside_the_text() -> None:
-    screen = screen_at("single-server-changes", 3)
+    screen = screen_at("single-server-changes", 2)
     async with showing(lambda: screen, (124, 28)) as (app, pilot):
         await pilot.press("m")
         await pilot.pause()
@@ -431,7 +434,7 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
     [
         ("why-logs", 1, "enter n", "┆tea=2┆"),
         ("log-replication", 12, "s n", "its old log t1 t1 t1 t1 × t1 × t1"),
-        ("single-server-changes", 5, "s enter enter enter", "n1 uses the list (n1 n2 n3 n4)"),
+        ("single-server-changes", 4, "s enter enter enter", "n1 uses the list (n1 n2 n3 n4)"),
         ("joint-consensus", 10, "s enter", "reaches 4 of 4 old, 3 of 3 new n2"),
         ("snapshots", 5, "", "· gone"),
         ("joint-consensus", 9, "s n", "(n4)"),

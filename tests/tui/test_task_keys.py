@@ -113,7 +113,7 @@ async def test_a_typed_command_is_chosen_before_a_longer_one() -> None:
 
 async def test_m_says_why_its_only_command_is_impossible(monkeypatch) -> None:
     monkeypatch.setattr("raftlab.session.lesson.runner._check_allowed", lambda *_: None)  # The task has no crash.
-    screen = screen_at("single-server-changes", 3)
+    screen = screen_at("single-server-changes", 2)
     screen.play.do(Crash("leader"))
     async with showing(lambda: screen) as (app, pilot):
         await pilot.press("m")
@@ -201,7 +201,7 @@ async def test_a_key_that_the_task_does_not_allow_gets_an_answer() -> None:
 
 
 def test_an_allowed_key_is_not_refused() -> None:
-    assert not any(why_refused(screen_at("single-server-changes", 3), key) for key in "/mp")
+    assert not any(why_refused(screen_at("single-server-changes", 2), key) for key in "/mp")
 
 
 async def test_a_read_asks_for_no_key_if_the_task_shows_only_one() -> None:

@@ -170,8 +170,8 @@ def test_a_lesson_offers_only_the_commands_of_its_step():
 
 
 def test_only_outside_a_lesson_can_the_reader_choose_joint_consensus():
-    cluster = at("single-server-changes", 3).play.session.timeline.state(0)
-    step = open_lesson("single-server-changes")[0].steps[2]
+    cluster = at("single-server-changes", 2).play.session.timeline.state(0)
+    step = open_lesson("single-server-changes")[0].steps[1]
     in_lesson, outside = Acting(lambda: cluster, None, step=lambda: step), Acting(lambda: cluster, None)
     for acting in (in_lesson, outside):
         acting.ask(Membership(cluster))
