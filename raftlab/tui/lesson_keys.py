@@ -21,6 +21,9 @@ _MORE_COMMANDS: Final = tuple(it.word for name, it in ACTIONS.items() if name no
 MOST_COMMANDS: Final = 4
 """If a task allows more commands, the last line of a small terminal has no room for all their keys."""
 _HIGH: Final = 24
+_WIDE: Final = 100
+_MOST_IN_NARROW_LINE: Final = 2
+"""Below `_WIDE` columns, the keys of more commands would leave no room for the keys in `SAVINGS`."""
 SHORT_LABELS: Final = {
     tr("check my answer"): tr_as("key", "check"),
     tr("show the solution"): tr_as("key", "solution"),
@@ -63,7 +66,9 @@ def is_crowded(screen: LearnScreen) -> bool:
 
 def key_rows(screen: LearnScreen) -> int:
     """Return how many lines the keys get. If the window is high enough, a task with many commands gets two lines."""
-    return 2 if is_crowded(screen) and not screen.controls.on_board and screen.size.height >= _HIGH else 1
+    is_narrow = screen.size.width < _WIDE and len(screen.play.allowed) > _MOST_IN_NARROW_LINE
+    is_full = is_crowded(screen) or (is_narrow and screen.text.has_spare_line)
+    return 2 if is_full and not screen.controls.on_board and screen.size.height >= _HIGH else 1
 
 
 def first_keys(screen: LearnScreen) -> list[Binding]:

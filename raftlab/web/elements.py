@@ -48,6 +48,7 @@ def tag(name: str, /, *children: Child, **attributes: Any) -> Element:
         data_action: This name tells the element from others whose labels can begin with the same 80 characters.
         data_keys: These keys click the element, for example "n pagedown".
         data_focus: The element gets the focus when it appears, and when this value changes.
+        data_keeps_top: If the element is too high for the screen when it gets the focus, the page shows its top.
         data_reveal: The page scrolls to the element when it appears, and when this value changes.
         data_centre: This works like data_reveal, but only the list around the element scrolls.
         data_opens_in_place: The page doesn't scroll to the element when it first appears.

@@ -516,7 +516,7 @@ def test_the_many_keys_of_a_task_dont_hide_its_goal() -> None:
         ("a-real-outage", "the-line", "Goal:", "received a MsgAppResp message with higher term"),
         ("a-real-outage", "unknown", "Goal:", "slow fdatasync"),
         ("exactly-once", "exam-bob", "With this condition", "`x` would stay 6"),
-        ("vote-rule", "exam-early-election", "One question is left", "Only its leader n1 has"),
+        ("vote-rule", "exam-early-election", "After the commit", "only n1 has"),
         ("vote-rule", "exam-count-votes", "Nodes c and g", "longer"),
         ("etcd-from-zero", "why-alone", "At first", "`shop-2`"),
         ("etcd-from-zero", "member-add", "Why could n1", "with the old list of voters"),

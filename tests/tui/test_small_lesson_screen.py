@@ -17,7 +17,7 @@ from raftlab.tui.task import step_parts
 from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import Progress
 from tests.tui.screens import SMALL, WIDE, given, picture_on, showing, words_in, words_on
-from tests.tui.test_task_keys import screen_at
+from tests.tui.test_task_keys import WAITING_TABLE, screen_at
 
 
 @pytest.mark.parametrize(("lesson", "step"), [("a-real-outage", 2), ("cost", 2)])
@@ -483,7 +483,7 @@ async def test_an_accepted_ballot_is_inside_its_box() -> None:
 
 
 async def test_only_one_key_offers_to_start_an_animation() -> None:
-    async with showing(lambda: screen_at("vote-rule", 8), SMALL) as (app, _):
+    async with showing(lambda: screen_at(WAITING_TABLE, 1), SMALL) as (app, _):
         assert "enter watch" in words_in(app, "KeyLine")
         assert "space" not in words_in(app, "KeyLine")
 
@@ -547,6 +547,8 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
         ("log-replication", 12, "h h h t", ["solution", "b back", "q quit"]),
         ("disks", 4, "", ["e election", "x repair", "space", "h hint", "t retry  b back  q quit  ? keys"]),
         ("figure-8", 4, "", ["e election", "x repair", "h hint", "t retry  b back  q quit  ? keys"]),
+        ("partition-recovery", 5, "", ["x repair", "space play", "t retry", "b back", "q quit"]),
+        ("partition-recovery", 6, "h h t", ["x repair", "space play", "solution", "b back", "q quit"]),
         ("quorum-math", 6, "s e v e n", ["Type your answer in digits."]),
         ("reads", 6, "n", ["×"]),
         ("split-votes", 4, "2 enter n", ["No node leads yet.", "1 of 3 votes", "has a leader.", "3 of 3 votes"]),
@@ -645,6 +647,14 @@ async def test_the_label_of_the_terms_can_use_the_last_line_of_the_picture() -> 
     screen.controls.message = "This long note needs two lines, so the picture gets as few lines as possible. " * 2
     async with showing(lambda: screen, SMALL) as (app, _):
         assert "↑ term" in picture_on(app)
+
+
+async def test_the_label_of_the_terms_leaves_its_line_to_the_deleted_entries() -> None:
+    async with showing(lambda: screen_at("figure-7", 1), SMALL) as (app, pilot):
+        await pilot.press("3", "enter", "n")
+
+        assert "×t2" in picture_on(app)
+        assert "↑ term" not in picture_on(app)
 
 
 async def test_a_long_command_and_a_snapshot_have_room_for_their_words() -> None:

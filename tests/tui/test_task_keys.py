@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 
 from raftlab.core.commands import Crash, Propose, Read
@@ -12,6 +14,8 @@ from raftlab.tui.lesson_keys import is_possible, label_of, why_refused
 from raftlab.tui.prose import prose
 from raftlab.tutor import Progress, open_lesson
 from tests.tui.screens import SMALL, given, press_at_once, showing, watching, words_in, words_on
+
+WAITING_TABLE = str(Path(__file__).parents[1] / "data" / "waiting-table")
 
 
 def screen_at(name: str, number: int) -> LearnScreen:
@@ -123,7 +127,7 @@ async def test_m_says_why_its_only_command_is_impossible(monkeypatch) -> None:
 
 
 async def test_the_key_to_try_again_and_the_key_to_leave_both_stay() -> None:
-    async with showing(lambda: screen_at("partition-recovery", 5), (80, 24)) as (app, _):
+    async with showing(lambda: screen_at("exactly-once", 3), (80, 24)) as (app, _):
         assert words_in(app, "KeyLine").strip().endswith("t retry  q quit  ? keys")
 
 
@@ -257,8 +261,8 @@ async def test_a_small_screen_shows_the_point_of_a_step(name: str, number: int, 
 
 
 @pytest.mark.parametrize("key", ["enter", "space"])
-async def test_each_picture_of_the_proof_waits_for_a_key(key: str) -> None:
-    screen = screen_at("vote-rule", 8)
+async def test_a_page_of_a_table_can_wait_for_a_key(key: str) -> None:
+    screen = screen_at(WAITING_TABLE, 1)
     async with showing(lambda: screen) as (_, pilot):
         for page in range(1, 3):
             await pilot.press(key)

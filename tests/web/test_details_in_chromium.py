@@ -371,6 +371,17 @@ def test_on_a_phone_the_caption_stays_in_view_above_the_timers_and_the_explanati
     assert page.locator(".caption").bounding_box()["y"] >= 0
 
 
+def test_on_a_low_phone_the_caption_stays_in_view_while_a_high_picture_plays(visit):
+    page = at_step(visit, "exactly-once", "session")
+    page.set_viewport_size({"width": 375, "height": 667})
+    page.wait_for_selector(".keyless")
+    page.locator(".option").first.click()
+    page.click("#enter")
+    page.wait_for_selector("#go-on")
+
+    assert all(is_between(page, it, 0, 667 - 64) for it in (".caption", ".room"))
+
+
 @pytest.mark.parametrize("step", ["two-people", "exam-no-majority"])
 def test_on_a_phone_the_caption_stays_in_view_after_a_wrong_answer(visit, step):
     page = at_step(visit, "why-logs", step)

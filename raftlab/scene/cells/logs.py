@@ -113,7 +113,8 @@ def _hidden_end(painting: Painting, last: Cell | LogEnd, y: int) -> None:
 def _label_nodes(painting: Painting, y: int) -> None:
     """Label the followers from below, if there is room. Under the heading "entry", a term looks like an entry."""
     picture, places = painting.picture, painting.places
-    if y <= places.bottom and not (picture.without_terms or picture.has_ballots):
+    has_deleted = any(name == picture.rows[-1].name for name, _ in picture.deleted)  # These entries need the same line.
+    if y <= places.bottom and not (picture.without_terms or picture.has_ballots or has_deleted):
         term_x = places.follower_x + places.follower_width - 2
         name_x = places.follower_x + (places.follower_width - 3) // 2
         painting.canvas.text(name_x - 1 - cells(tr("node")), y, f"{tr('node')} ↑", painting.palette.muted)

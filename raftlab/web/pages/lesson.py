@@ -135,6 +135,7 @@ class LessonPage(Page):
             tag("div.figures" if self._lacks_room else "div.figures.wide", self._figures()),
             len(play.step.show) == 1 and self._tables(0),
             aria_label=tr("Picture"), tabindex=-1, data_focus=self._show.is_playing and len(play.boards),
+            data_keeps_top=len(play.step.show) == 1 and not play.step.board,  # The caption is at the top.
         )  # fmt: skip
         main = tag("main", text, card, self._way_to_task(), task, tag("div.row.steering", self._buttons()))
         name = "div.lesson.keyless" if self._browser.is_phone else "div.lesson"

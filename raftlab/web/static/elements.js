@@ -44,10 +44,16 @@ function setAttributes(node, attributes) {
     // But Python can empty a field after Enter, if the reader has typed nothing since then.
     const isTyping = node.localName === "input" && node === document.activeElement && attributes["on-input"] && (value || node.value !== node.entered);
     if (name === "value" && !isTyping) node.value = value;
-    if (name === "data-focus") queueMicrotask(() => queueMicrotask(() => (node.focus({ preventScroll }), node.select?.()))); // This runs after all scrolling.
+    if (name === "data-focus") queueMicrotask(() => queueMicrotask(() => focus(node, preventScroll))); // This runs after all scrolling.
     if (name === "data-centre") queueMicrotask(() => centre(node));
     if (name === "data-reveal" && !preventScroll) queueMicrotask(() => node.scrollIntoView({ block: "nearest" }));
   }
+}
+
+function focus(node, preventScroll) {
+  node.focus({ preventScroll });
+  node.select?.();
+  if (node.hasAttribute("data-keeps-top") && node.getBoundingClientRect().top < 0) node.scrollIntoView({ block: "start" });
 }
 
 function centre(node) {
