@@ -97,7 +97,7 @@ class ActOrder:
         if isinstance(beat, WaitingEntries) and not self._have_entry(beat, end):
             act = self._without_confirmations(act, beat)
         act = replace(act, flights=tuple(_marked_if_late(it, act.start, act.end) for it in act.flights))
-        return Stop(_with_slow_requests(act, self._timeline.state(last)), last, last)
+        return Stop(_with_slow_requests(act, self._timeline.state(last), following), last, last)
 
     def _last_vote(self, picture: Picture, start: int, stop: int) -> int:
         """Return the position in this range at which the last vote of the picture's bars has arrived, or `start`."""
@@ -220,25 +220,25 @@ def _without_arrived(act: Act) -> Act:
     return replace(act, flights=tuple(answers))
 
 
-def _with_slow_requests(act: Act, cluster: Cluster) -> Act:
+def _with_slow_requests(act: Act, cluster: Cluster, following: Beat | None) -> Act:
     """If only some vote requests have arrived, stop the others early. Their receivers would seem to ignore them.
 
     If several candidates have many slow requests, their boxes would cover each other. So these requests don't stay.
     A slow request also doesn't stay if it would cover the label of a request that has arrived.
     A request to a rival doesn't stay either, because its curve would cross these labels.
-    A request to a leader keeps its arrow, because this request can make the leader step down.
+    A request to a leader keeps its arrow if this leader steps down in the `following` beat.
     """
     sent = messages_on_their_way(cluster)
     slow = {(it.node, it.to) for it in sent if isinstance(it.message, RequestVote) and runs(cluster, it.to)}
     asked = {(it.node, to) for it in act.end.bars for to in it.asked if runs(cluster, to)}
     if not asked - slow or not asked & slow:
         return act
-    leaders = {it.name for it in act.end.rows if it.has_crown}
-    hidden = {(node, to) for node, to in slow if to not in leaders}
+    steps_down = following.node if following and following.is_about("down.term") else ""
+    hidden = {(node, to) for node, to in slow if to != steps_down}
     bars = (replace(it, asked=tuple(to for to in it.asked if (it.node, to) not in hidden)) for it in act.end.bars)
     has_room = len(asked & slow) <= 2 or len({node for node, _ in asked & slow}) == 1
-    followers = {it.name for it in act.end.rows if it.role == "follower"}
-    staying = {to for _, to in slow if has_room and to in followers} - {to for _, to in asked - slow}
+    rivals = {it.name for it in act.end.rows if it.role == "candidate"}
+    staying = {to for _, to in hidden if has_room and to not in rivals} - {to for _, to in asked - slow}
     flights = (
         replace(it, is_late=True, stays=it.target in staying, is_slow=it.target in staying)
         if it.text in (ASK, PRE_ASK) and (it.source, it.target) in slow

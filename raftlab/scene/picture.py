@@ -38,6 +38,8 @@ NO: Final = tr_as("flight", "no")
 """These texts label a vote request and its two possible answers."""
 PRE_ASK: Final = tr_as("flight", "pre-vote?")
 """This text takes the place of `ASK` in a PreVote round."""
+IGNORED: Final = tr_as("flight", "ignores it")
+"""This text takes the place of `ASK` at a node that has got the request, but sends no answer."""
 HAS_VOTED: Final = tr_as("flight", "no: already voted")
 NEWER_LOG: Final = tr_as("flight", "no: my log is newer")
 """If there is room, these texts take the place of `NO`."""
@@ -148,7 +150,7 @@ class Row(Struct, frozen=True):
         is_stopped: If true, this "crashed" node is down, but the log files show no crash.
         identity: If a name has several IDs, this text says which node the row is, such as "n3 before the restore".
         unlisted_by: This leader's list of voters lacks the node, although the node's own list has it.
-        group: This label says which voters the node belongs to, or gives a fact such as "ignores the request".
+        group: This label says which voters the node belongs to, or gives a fact such as "hasn't joined".
         remark: This text follows the node's last entry, such as "voted for n1".
         memory: If this isn't None, the picture shows the node's state machine.
         fault: This red text names the node's part in a mistake, such as "never won term 2" or "forgot its vote".
@@ -306,10 +308,13 @@ class Arrow(Struct, frozen=True):
     text: str
     term: int
     is_pre_vote: bool = False
+    is_ignored: bool = False
 
     @property
     def label(self) -> str:
         """Return the words beside the arrow."""
+        if self.is_ignored:
+            return IGNORED
         return PRE_ASK if self.is_pre_vote and self.text == ASK else self.text
 
 
@@ -344,6 +349,7 @@ class Picture(Struct, frozen=True):
         only_ends: If true, a row shows no entries. It only says where the log ends.
         refused: These nodes have refused to vote for the candidate.
         reasons: Each pair is one of these nodes and its answer, such as `HAS_VOTED`.
+        ignoring: These nodes have got the candidate's request, but they send no answer.
         late_voters: These nodes have voted for the winner, but their votes haven't arrived.
         frames: Each pair is a label and the nodes that its frame encloses.
         groups: Each pair is a node and its `Row.group`. A pair stays even while a message crosses the node's row.
@@ -381,6 +387,7 @@ class Picture(Struct, frozen=True):
     has_large_entries: bool = False  # If true, people at the back of a hall must be able to read the entries.
     has_rows_only: bool = False  # If true, no bar or client will appear, so the logs can use their room.
     refused: tuple[str, ...] = ()
+    ignoring: tuple[str, ...] = ()
     late_voters: tuple[str, ...] = ()
     reasons: tuple[tuple[str, str], ...] = ()
     marked: Marks = Marks()
@@ -480,7 +487,7 @@ class Picture(Struct, frozen=True):
         down = {row.name for row in self.rows if row.status == "crashed"}
         pre_candidates = {row.name for row in self.rows if row.is_pre_candidate}
         found = {
-            (bar.node, name): Arrow(bar.node, name, text, bar.term, bar.node in pre_candidates)
+            (bar.node, name): Arrow(bar.node, name, text, bar.term, bar.node in pre_candidates, name in self.ignoring)
             for bar in self.bars
             if bar.has_votes and bar.node not in followers
             for text, names in ((ASK, bar.asked), (NO, self.refused), (YES, bar.counted))

@@ -1,6 +1,6 @@
 """List the keys that change a cluster, for the terminal and for the site. A new key needs only a row here.
 
-A lecture has other keys (`session.presenter.keys`), because the teacher chooses the node first and sees no dialogs.
+A lecture has other keys (`session.presenter.keys`), because the teacher usually chooses the node first.
 """
 
 from __future__ import annotations

@@ -457,7 +457,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
             "n2 asks the others for their votes.",
             "Its timer ran out, and its PreVote succeeded. n2 needs 2 of 3 votes.",
         ),
-        ("lease-refusal", "n2 does not vote for n3.", "n2 heard from the leader a short time ago."),
+        ("lease-refusal", "n2 gets n3's request, but ignores it.", "n2 heard from the leader a short time ago."),
         (
             "old-entry-on-every-node",
             "3 of 3 nodes have `x=1`. It is still not committed.",

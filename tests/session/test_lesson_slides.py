@@ -433,7 +433,8 @@ def test_a_teacher_starts_an_election_on_a_chosen_node() -> None:
 @pytest.mark.parametrize(
     ("lesson", "step", "has_keys"),
     [
-        ("tuning", "closer", False),
+        ("tuning", "first-leader", False),
+        ("tuning", "closer", True),
         ("etcd-from-zero", "quota", False),
         ("uses", "take-the-lock", False),
         ("split-votes", "elect-n3", True),
@@ -450,6 +451,7 @@ def test_no_slide_asks_for_typing_or_for_a_key() -> None:
     slides = [it for name in lesson_names() for part in parts_of(name) for it in part.open().show.slides]
     lines = {line for it in slides for line in (it.sheet.sentence, it.sheet.reason, *it.text)}
     asks = r'Type |Press |`space`|`enter`|\("more"\)|[Ss]elected line|Watch the run again|waits for you|Choose a file'
+    asks += "|go to the next file"
 
     assert [it for it in lines if re.search(asks, it)] == []
 
@@ -926,9 +928,9 @@ def test_the_commit_of_a_try_shows_the_confirmations_and_sends_no_entry_again() 
     assert [(it.source, it.target) for it in flights] == [("n2", "n1"), ("n3", "n1")]
 
 
-@pytest.mark.parametrize("keys", ["1 c", "w", "?"])
+@pytest.mark.parametrize("keys", ["1 c", "w", "m", "?"])
 def test_a_task_that_the_keys_cannot_solve_offers_no_try(keys: str) -> None:
-    it = after_keys("joint-consensus", "remove-leader", keys)
+    it = after_keys("cost", "slow-disks", keys)
 
     assert not it.player.has_acted
     assert not {key for key, _ in it.view().keys} & set("cw")
@@ -1735,9 +1737,9 @@ def test_a_list_in_the_middle_of_a_lesson_has_the_title_of_its_cluster() -> None
         ("single-server-changes", "own-term-first", "3 of the 4 old voters had to store it", []),
         ("single-server-changes", "why-at-once", "So each side has a majority", ["n1", "n2"]),
         ("single-server-changes", "why-at-once", "Now both sides have a majority", ["n1", "n2"]),
-        ("reads", "no-votes", "So n3 can't win", []),
-        ("reads", "exam-restart", "So n3 can't win yet", []),
-        ("reads", "exam-restart", "If n2 voted at once", []),
+        ("reads", "no-votes", "So n3 can't win", ["n3"]),
+        ("reads", "exam-restart", "So n3 can't win yet", ["n3"]),
+        ("reads", "exam-restart", "If n2 voted at once", ["n3"]),
         ("reads", "exam-handover", "n2 leads, but n1 doesn't know", ["n2"]),
         ("partial-partitions", "stuck", "n1 and n5 have the entry", ["n1"]),
     ],
@@ -1752,7 +1754,7 @@ def test_the_bars_of_a_slide_belong_to_the_nodes_that_its_text_is_about(
 
 @pytest.mark.parametrize(
     ("lesson", "step", "has_keys"),
-    [("single-server-changes", "own-term-first", False), ("reads", "provoke", False), ("figure-7", "build-f", True)],
+    [("raft-and-paxos", "tea-wins", False), ("reads", "provoke", True), ("figure-7", "build-f", True)],
 )
 def test_a_task_lists_its_actions_only_if_the_window_has_keys_for_it(lesson: str, step: str, has_keys: bool) -> None:
     slides = step_show(lesson, step).slides

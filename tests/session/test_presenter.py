@@ -316,16 +316,16 @@ b: black
 w: one 0
 .: black
 escape: one 0
-?: one 0 1-3 c r z w / x e u End PageDown PageUp F5 b s esc Press a node's number, and then a command's key. \
+?: one 0 1-3 c r z w / x e m u End PageDown PageUp F5 b s esc Press a node's number, and then a command's key. \
 To cut off several nodes, press / first.
 x: one 0 The network isn't cut.
-h: one 0 1-3 c r z w / x e u End PageDown PageUp F5 b s esc Press a node's number, and then a command's key. \
+h: one 0 1-3 c r z w / x e m u End PageDown PageUp F5 b s esc Press a node's number, and then a command's key. \
 To cut off several nodes, press / first.
 home: one 0
-?: one 0 1-3 c r z w / x e u End PageDown PageUp F5 b s esc Press a node's number, and then a command's key. \
+?: one 0 1-3 c r z w / x e m u End PageDown PageUp F5 b s esc Press a node's number, and then a command's key. \
 To cut off several nodes, press / first.
 ?: one 0
-?: one 0 1-3 c r z w / x e u End PageDown PageUp F5 b s esc Press a node's number, and then a command's key. \
+?: one 0 1-3 c r z w / x e m u End PageDown PageUp F5 b s esc Press a node's number, and then a command's key. \
 To cut off several nodes, press / first.
 escape: one 0
 s: '': [One] Two

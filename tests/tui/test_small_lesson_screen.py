@@ -548,7 +548,7 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
         ("disks", 4, "", ["e election", "x repair", "space", "h hint", "t retry  b back  q quit  ? keys"]),
         ("figure-8", 4, "", ["e election", "x repair", "h hint", "t retry  b back  q quit  ? keys"]),
         ("quorum-math", 6, "s e v e n", ["Type your answer in digits."]),
-        ("reads", 6, "n", ["×"]),
+        ("reads", 6, "n", ["ignores it"]),
         ("split-votes", 4, "2 enter n", ["No node leads yet.", "1 of 3 votes", "has a leader.", "3 of 3 votes"]),
         ("split-votes", 4, "2 enter n n b", ["Last picture: No node leads yet.", "only its own vote."]),
         ("log-replication", 12, "7 6 5 4 n", ["had already accepted a later entry"]),

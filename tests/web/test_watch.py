@@ -16,6 +16,7 @@ from raftlab.scene.places import narrow
 from raftlab.session import experiment
 from raftlab.session.drafts import Membership
 from raftlab.session.opening import scenario_names
+from raftlab.session.parts import lesson_parts
 from raftlab.tutor.library import open_lesson
 from raftlab.web.acting import Acting
 from tests.session.test_lesson_pictures import at
@@ -854,3 +855,10 @@ def test_the_teachers_window_names_the_scene_of_a_lesson_and_its_title_has_no_ba
 )
 def test_the_crash_of_the_leader_explains_terms_and_pale_nodes(step, words):
     assert words in Reader(f"#/watch/leader-crash?step={step}").view.text
+
+
+def test_a_teacher_cannot_click_a_node_that_has_not_joined() -> None:
+    number = [it.name for it in lesson_parts("joint-consensus")].index("empty-node") + 1
+    labels = values(Reader(f"#/present/lesson/joint-consensus?scene={number}"), "aria-label")
+
+    assert ("n3" in labels, "n4" in labels) == (True, False)

@@ -76,10 +76,11 @@ def show_refuse_vote(director: Director, beat: Answers) -> Act:
     node, who, term = beat.node, beat.nodes, beat.term
     yes = (node,) if cluster.nodes[node].votes is UNKNOWN else counted_voters(cluster.nodes[node]) or (node,)
     bars = majority_bars(cluster, node, beat.voters or yes, term, "votes")
-    picture = director.show(position, about=(node, *who, *beat.voters), bars=bars)
+    picture = director.show(position, about=(node, *who, *beat.voters, *beat.ignoring), bars=bars)
     picture = with_roles(_in_term(picture, beat.voters, term), {node: "candidate"})
-    if beat.refusal_reason in ("lease", "leads", "restarted"):  # No answer is sent.
-        return Act(picture, with_changed_rows(picture, who, lambda row: replace(row, group=tr("ignores the request"))))
+    if ignoring := tuple(beat.ignoring):  # The requests keep their arrows. Otherwise they would seem to be lost.
+        picture = replace(picture, bars=tuple(replace(it, asked=ignoring) for it in bars), ignoring=ignoring)
+        return Act(picture, picture)
     flights = tuple(Flight("no", name, node, NO, term, back=True) for name in who)
     return Act(picture, director.with_reasons(replace(picture, refused=tuple(who)), node), flights)
 

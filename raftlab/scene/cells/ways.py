@@ -12,14 +12,14 @@ from raftlab.scene.cells.canvas import BOLD
 from raftlab.scene.cells.client import client_end
 from raftlab.scene.cells.entries import paint_snapshot
 from raftlab.scene.cells.palette import hue
-from raftlab.scene.picture import ASK, NO
+from raftlab.scene.picture import ASK, NO, Arrow
 from raftlab.scene.short_names import short_name
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.scene.cells.painting import Painting
-    from raftlab.scene.picture import Arrow
+    from raftlab.scene.picture import Picture
     from raftlab.scene.scene import Flying
 
 Point = tuple[int, int]
@@ -124,16 +124,16 @@ def paint_arrows(painting: Painting) -> None:
         points = _bent(first, painting.y[arrow.candidate], turn, last, painting.y[arrow.voter])
         _add_trail(lines, points)
         inks |= dict.fromkeys(points, palette.muted if arrow.text == NO else palette.lines[hue(arrow.term)])
-    asked_leaders = _asked_leaders(painting, arrows[0]) if len(candidates) == 1 else []
-    for y in asked_leaders:
-        points = _bent(first, painting.y[candidates[0]], first + 2, first, y)
+    to_leaders = _requests_to_leaders(painting.picture, arrows) if len(candidates) <= 1 else []
+    for arrow in to_leaders:
+        points = _bent(first, painting.y[arrow.candidate], first + 2, first, painting.y[arrow.voter])
         _add_trail(lines, points)
-        inks |= dict.fromkeys(points, palette.lines[hue(arrows[0].term)])
+        inks |= dict.fromkeys(points, palette.lines[hue(arrow.term)])
     for (x, y), sides in lines.items():
         canvas.text(x, y, _CORNERS[sides], inks[x, y])
-    for y in asked_leaders:
-        canvas.text(first, y, "<", palette.ink, style=BOLD)
-        canvas.text(first + 3, y, f" {arrows[0].label} ", palette.ink, style=BOLD)
+    for arrow in to_leaders:
+        canvas.text(first, painting.y[arrow.voter], "<", palette.ink, style=BOLD)
+        canvas.text(first + 3, painting.y[arrow.voter], f" {arrow.label} ", palette.ink, style=BOLD)
     for y in {painting.y[it.candidate] for it in arrows if it.text != ASK}:
         canvas.text(first, y, "<", inks[first, y], style=BOLD)
     for voter, arrow in {it.voter: it for it in arrows}.items():
@@ -141,12 +141,17 @@ def paint_arrows(painting: Painting) -> None:
         canvas.text(last + 1 - cells(label), painting.y[voter], label, palette.ink, style=BOLD)
 
 
-def _asked_leaders(painting: Painting, arrow: Arrow) -> list[int]:
-    """If `arrow` is a vote request, return the line of each leader that gets the same request."""
-    picture, side = painting.picture, painting.picture.sides()
-    asked = {name for bar in picture.bars if bar.node == arrow.candidate and arrow.text == ASK for name in bar.asked}
-    leaders = (row.name for row in picture.rows if row.has_crown and row.name in asked)
-    return [painting.y[name] for name in leaders if side[name] == side[arrow.candidate]]
+def _requests_to_leaders(picture: Picture, arrows: Sequence[Arrow]) -> list[Arrow]:
+    """Return the requests that leaders ignore, or that they get together with the followers in `arrows`."""
+    side, leaders = picture.sides(), {row.name for row in picture.rows if row.has_crown}
+    together = {it.candidate: it.is_pre_vote for it in arrows[:1] if it.text == ASK}
+    found = (
+        Arrow(bar.node, name, ASK, bar.term, together.get(bar.node, False), name in picture.ignoring)
+        for bar in picture.bars
+        for name in bar.asked
+        if name in leaders and side[name] == side[bar.node] and (bar.node in together or name in picture.ignoring)
+    )
+    return list(dict.fromkeys(found))  # During joint consensus, a candidate has two bars.
 
 
 def paint_links(painting: Painting) -> bool:
@@ -162,6 +167,9 @@ def paint_links(painting: Painting) -> bool:
     broken = (*picture.broken, *((in_front, it.name) for it in cut))
     one_way = [(in_front, it.name) if it.lost_way == "in" else (it.name, in_front) for it in cut if it.lost_way]
     one_way = [*picture.one_way, *(() if picture.working else one_way)]
+    # A cross on the way back from a node that ignores a request would look like a lost answer.
+    unused = [{name, bar.node} for bar in picture.bars for name in bar.asked if name in picture.ignoring]
+    broken = tuple(it for it in broken if {*it} not in unused)
     # The longest link goes outside, so that it crosses no other link.
     links = sorted(picture.working or broken, key=lambda it: abs(ends[it[0]][1] - ends[it[1]][1]))
     lines, signs, has_room = dict[Point, int](), dict[Point, str](), True

@@ -10,7 +10,7 @@ from raftlab.scene.colours import term_line
 from raftlab.scene.drawing.layout import CROWN_ROOM, Layout
 from raftlab.scene.drawing.parts import arrow_shapes, draw_tag, draw_tall_tag, points_of, tag_width
 from raftlab.scene.measure import baseline, size_to_fit, two_lines
-from raftlab.scene.picture import ASK, NO, YES
+from raftlab.scene.picture import ASK, IGNORED, NO, YES
 from raftlab.scene.shapes import DOTTED, Path, Shape, Text
 
 if TYPE_CHECKING:
@@ -42,8 +42,10 @@ def link_points(layout: Layout, one: str, other: str) -> tuple[float, ...]:
     between = [it for it in layout.picture.rows if top <= layout.y[it.name] <= bottom]
     column = [it for it in between if layout.message_end(it)[1] == side1]
     shortest = 200 if side1 < 0 and (one, other) in layout.picture.intact else 300  # A cross or a crown needs room.
+    if side1 > 0 and layout.picture.arrows():  # The cross of a curve would lie on a vote's arrow.
+        shortest = 260
     if side1 == side2 and len(column) == 2 and bottom - top > shortest and not layout.picture.working:
-        x, crown = layout.x(column[0]), 60 if side1 > 0 else 0  # No node is in the way, so the line can be straight.
+        x, crown = layout.x(column[0]), 60 * column[1].has_crown  # No node is in the way, so the line can be straight.
         return x, top + layout.half_width(column[0]) + 16, x, bottom - layout.half_width(column[1]) - 16 - crown
     bend = abs(x2 - x1) / 2 if side1 != side2 else min(abs(y2 - y1) * 0.6, x1 if side1 < 0 else 160)
     for row in layout.picture.rows:  # A curve that touches a leader would look like the leader's own link.
@@ -67,9 +69,10 @@ def draw_arrows(layout: Layout) -> list[Shape]:
             labels[voter.name] = draw_tall_tag(key, theme, right - wider / 2, y, longer, colour)
             lines += _earlier_vote(layout, arrow, left, right)
             right -= wider + 4
-        elif arrow.text == NO or right - left - width >= 90:
+        elif arrow.text == NO or arrow.is_ignored or right - left - width >= 90:
             height = min(60, layout.cell_height)
-            labels[voter.name] = draw_tag(key, theme, right - width / 2, y, height, arrow.label, colour)
+            rim = theme.muted if arrow.is_ignored else colour
+            labels[voter.name] = draw_tag(key, theme, right - width / 2, y, height, arrow.label, rim)
             right -= width + 4
         if right - left >= 50:
             lines += _arrow(layout, arrow, left, right, colour)
@@ -159,6 +162,13 @@ def _has_node_between(layout: Layout, one: float, other: float) -> bool:
 def curve(left: float, left_y: float, right: float, right_y: float) -> tuple[float, ...]:
     """Return a Bézier curve that leads from one row to another row."""
     return (left, left_y, left + (right - left) * 0.7, left_y, left + (right - left) * 0.3, right_y, right, right_y)
+
+
+def draw_ignored(layout: Layout, row: Row, y: float) -> list[Shape]:
+    """Write beside a node that it ignores a vote request. This is for a node whose arrow has no label."""
+    x = layout.x(row) + layout.message_end(row)[1] * (layout.half_width(row) + 20 + tag_width(IGNORED) / 2)
+    key = f"{row.name} {_TAGS[ASK]}"
+    return draw_tag(key, layout.theme, x, y, min(60, layout.cell_height), IGNORED, layout.theme.muted)
 
 
 def draw_refusal(layout: Layout, row: Row, y: float) -> list[Shape]:

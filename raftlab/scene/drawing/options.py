@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from math import ceil
 from typing import TYPE_CHECKING, Final
 
 from raftlab.scene.drawing.layout import SMALLEST
@@ -22,10 +23,10 @@ if TYPE_CHECKING:
 
 _OPTION: Final = 660
 """The options of a question have this width, so a flying entry doesn't touch them."""
-_WIDE_OPTION: Final = 880
-"""Long options have this width. They appear in pairs below the picture."""
+_WIDTHS_BELOW: Final = {2: 880, 3: 581}
+"""Below the picture, a line has two or three options. Then each option has this width."""
 _LINE: Final = 108
-"""A pair of long options needs this height, including the gap below it."""
+"""A line of options needs this height, including the gap below it."""
 _STEP: Final = 124
 _LEAST_STEP: Final = 84
 """An option at the left of the picture has a height between these two values, including the gap below it."""
@@ -41,17 +42,29 @@ def has_room_at_left(layout: Layout, question: Question) -> bool:
     return not layout.shows_only_terms and room >= needed and longest <= _OPTION - _AROUND_TEXT
 
 
+def _lines_of(option: str, width: float) -> list[str]:
+    return two_lines(option) if width_of(option, 36, bold=True) > width - _AROUND_TEXT else [option]
+
+
+def _in_one_line(question: Question) -> int:
+    """Return how many options stand side by side below the picture. Three short ones leave it more height."""
+    width = _WIDTHS_BELOW[3]
+    texts = [_lines_of(it, width) for it in question.options]
+    return 3 if len(texts) == 3 and _common_size(texts, 36, width) == 36 else 2
+
+
 def options_top(question: Question) -> float:
     """Return the y of the first option, for the layout that has the options below the picture."""
-    return 1000.0 - (len(question.options) + 1) // 2 * _LINE
+    return 1000.0 - ceil(len(question.options) / _in_one_line(question)) * _LINE
 
 
 def draw_options_below(scene: Scene, question: Question, theme: Theme) -> list[Shape]:
-    """Draw the options in pairs below the picture."""
-    width, top = _WIDE_OPTION, options_top(question)
-    texts = [two_lines(it) if width_of(it, 36, bold=True) > width - _AROUND_TEXT else [it] for it in question.options]
+    """Draw the options side by side below the picture."""
+    count = _in_one_line(question)
+    width, top = _WIDTHS_BELOW[count], options_top(question)
+    texts = [_lines_of(it, width) for it in question.options]
     height, size = (_LINE - 8.0, 36.0) if any(len(lines) > 1 for lines in texts) else (_LINE - 16.0, 40.0)
-    boxes = [(MARGIN + at % 2 * (width + 16), top + at // 2 * _LINE, width, height) for at in range(len(texts))]
+    boxes = [(MARGIN + at % count * (width + 16), top + at // count * _LINE, width, height) for at in range(len(texts))]
     return draw_options(scene, question, theme, boxes, texts, _common_size(texts, size, width))
 
 

@@ -11,6 +11,7 @@ from raftlab.scene.drawing.arrows import (
     curve,
     draw_arrows,
     draw_dots_to_log,
+    draw_ignored,
     draw_link_head,
     draw_refusal,
     draw_rival_requests,
@@ -134,7 +135,7 @@ def _broken_link(layout: Layout, key: str, points: tuple[float, ...]) -> list[Sh
     """Draw a dashed line with a cross in its middle. Without the cross, the line would look like a connection."""
     xs, ys = points[::2], points[1::2]
     x, y = ((it[len(it) // 2] + it[(len(it) - 1) // 2]) / 2 for it in (xs, ys))
-    if len(points) == 4 and any(abs(y - it) < 32 for it in layout.y.values()):
+    if len(points) == 4 and x != layout.places.leader_x and any(abs(y - it) < 32 for it in layout.y.values()):
         y -= layout.row_height / 3  # A straight link passes a node's empty place. A cross there would mean this node.
     elif xs[0] != xs[-1] and any(abs(y - layout.y[it.voter]) < 32 for it in layout.picture.arrows()):
         at = len(xs) * (2 if xs[0] < xs[-1] else 1) // 3  # A cross on an arrow would mean that its message is lost.
@@ -269,4 +270,6 @@ def _cut_and_refusal(layout: Layout, row: Row, y: float) -> list[Shape]:
             found.append(Path(f"{row.name} cut head", 1, head, layout.theme.bad, 5))
     if row.name in layout.picture.refused and not has_arrow:
         found += draw_refusal(layout, row, y)
+    if row.name in layout.picture.ignoring and not has_arrow:
+        found += draw_ignored(layout, row, y)
     return found

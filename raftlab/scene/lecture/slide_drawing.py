@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from msgspec.structs import replace
 
 from raftlab.language import tr
+from raftlab.scene.colours import mix
 from raftlab.scene.details.times import with_timers
 from raftlab.scene.drawing.caption import draw_caption, draw_progress
 from raftlab.scene.drawing.frames import Drawing, Frame
@@ -78,6 +79,11 @@ def _height(picture: Picture) -> float:
     return _ABOVE + rows + GAP * len(picture.cuts) + _BELOW if rows else 0
 
 
+def _height_in_pair(picture: Picture) -> float:
+    """Return the height that a cluster needs beside another one. It has no bars, and its rows can be low."""
+    return _ABOVE + _PLAIN_ROW * len(picture.rows) + GAP * len(picture.cuts) + _BELOW
+
+
 def _with_timers_at_nodes(scene: SlideScene) -> SlideScene:
     """If a slide's only table has timers, put them beside their nodes. The table would take half of the height."""
     slide, rows = scene.slide, scene.slide.sheet.rows
@@ -96,7 +102,8 @@ def _has_options_beside(scene: SlideScene) -> bool:
     picture, slide = scene.after, scene.slide
     has_label = any(it.is_real_candidate for it in picture.rows)
     is_free = len(picture.columns) <= COLUMNS and not (picture.bars or picture.client or picture.frames or has_label)
-    has_room = is_free and not slide.text and len(slide.sheet.rows) <= _SHORT_TABLE
+    # Beside options, the cross of a broken link would touch the links that work.
+    has_room = is_free and not picture.intact and not slide.text and len(slide.sheet.rows) <= _SHORT_TABLE
     return bool(scene.question and scene.question.options and picture.rows and has_room)
 
 
@@ -125,7 +132,8 @@ class SlideDrawing(Drawing):
     """Draws slides. It draws all other scenes in the same way as `Drawing`."""
 
     def __init__(self, theme: Theme) -> None:
-        super().__init__(theme)
+        # In the last row of a hall, the usual grey is too faint.
+        super().__init__(replace(theme, muted=mix(theme.muted, theme.ink, 0.5)))
         self._nodes: Drawing | None = None
         self._area = _Area(0, 0, 1, 0, 0)
         self._still: tuple[object, list[Shape]] = (None, [])  # These are the last still shapes, after their cache key.
@@ -136,8 +144,7 @@ class SlideDrawing(Drawing):
             return super().frame(scene)
         scene = _with_timers_at_nodes(scene)
         slide, question = scene.slide, scene.question
-        pictures = [picture for _, picture in slide.clusters] or [scene.after]
-        nodes_height = max(map(_height, pictures))
+        nodes_height = max((_height_in_pair(it) for _, it in slide.clusters), default=_height(scene.after))
         table_rows = slide.sheet.rows if slide.sheet.cursor is None else slide.sheet.rows[:6]  # A cursor can scroll.
         gap = _ABOVE_TABLE if table_rows and _has_bar_in_last_row(scene.after) else 0
         table_height = gap + ROW * len(table_rows)
@@ -177,7 +184,7 @@ class SlideDrawing(Drawing):
         if scene.slide.is_bold:
             header = [replace(it, colour=gold) if it.key.startswith("sentence") else it for it in header]
         if earlier := scene.slide.earlier:
-            size = size_to_fit(earlier, 34, TEXT_WIDTH)
+            size = size_to_fit(earlier, 38, TEXT_WIDTH)
             header.append(Text("earlier", 1, MARGIN, 48, earlier, size, self.theme.muted))
         return [*header, *draw_progress(replace(scene, shows_time=has_clock), self.theme)]
 
@@ -263,7 +270,9 @@ class SlideDrawing(Drawing):
             places = replace(narrow(len(picture.columns)), top=area.top, bottom=area.bottom)
             if 2 < len(picture.columns) <= COLUMNS:  # This picture needs no room for messages, so one more entry fits.
                 places = replace(places, follower_x=250, log_x=342, columns=3)
-            shapes = Painting(self.theme, picture, picture, places).shapes()
+            # A phone's note about terms would touch the table.
+            all_shapes = Painting(self.theme, picture, picture, places).shapes()
+            shapes = [it for it in all_shapes if it.key != "about terms"]  # not translated
             key = f"cluster {place} "  # not translated
             found += moved(shapes, MARGIN + place * TEXT_WIDTH / len(slide.clusters), 0, area.scale, key)
         return found

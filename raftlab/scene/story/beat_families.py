@@ -41,6 +41,7 @@ class Answers(ElectionBeat, kw_only=True):
 
     nodes: list[str]
     refusal_reason: str = ""  # why they refuse, such as "log"; see `elections.refusals`
+    ignoring: Sequence[str] = ()  # If the `nodes` send no answer, this has all such nodes of the election so far.
     voters: Sequence[str] = ()  # These nodes vote for a loser at about the same time. No other beat shows them.
 
 

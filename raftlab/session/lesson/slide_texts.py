@@ -27,8 +27,8 @@ _REMARK: Final = re.compile(rf"[(（][^()（）]*{_KEY}(?:[^()（）]|{_KEY})*[)
 """This matches a remark in brackets that names a key."""
 _NOT_FOR_SLIDES: Final = re.compile(f"{_BUTTON}|^ ?On a small screen|^在小屏幕上")  # not translated
 """This matches a sentence that makes no sense without a button, or on a projector."""
-_LIST_OF_ACTIONS: Final = re.compile(rf"(?:You can |你还?可以)(?:[^.。]*?{_KEY}){{2}}[^.。]*[.。]")  # not translated
-"""This matches a sentence that offers several actions, each with its key."""
+_LIST_OF_ACTIONS: Final = re.compile(rf"(?:You can |你还?可以)[^.。]*?{_KEY}[^.。]*[.。]")  # not translated
+"""This matches a sentence that offers one or more actions with their keys."""
 
 
 def sentences_of(paragraph: str) -> list[str]:

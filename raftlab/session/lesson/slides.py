@@ -90,6 +90,8 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
             asked = replace(_with_caption(page, title), text=paragraphs(words.text))
         if _whole_caption(slides[-1]) in asked.sheet.reason and not slides[-1].is_bold:
             slides.pop()  # The slide of the question has the same words. But a rule must come before its question.
+        if _has_only_bars(asked):
+            asked = replace(asked, clusters=())
         slides.append(replace(asked, question=question, items=_parts_of_question(play, solved=False)))
     if question or task:  # Gold marks what is true. Here, a bold sentence can be a wrong rule or a claim.
         slides = [replace(it, is_bold=False) for it in slides]
@@ -102,10 +104,16 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     if run and show.board and page.title == run[-1].sheet.sentence != play.words.clusters[step.board]:
         page = replace(page, title="")  # The students have just read this caption.
     if question:
-        if run:  # After a run, the options would push the nodes aside.
+        if run or page.clusters:  # The options would push the nodes aside, or make them small.
             question = replace(question, options=(), because=whole_answer(question))
         return slides + _joined(_answer(play, page, question)), task
     return slides + _joined(_text_slides(page, words.right, title=title)), task
+
+
+def _has_only_bars(slide: Slide) -> bool:
+    """Return whether a slide compares clusters only with the bars of a table. Then a question needs no nodes."""
+    has_bars = any(box.look == "bar" for row in slide.sheet.rows for box in row)
+    return has_bars and not any(picture.has_logs for _, picture in slide.clusters)
 
 
 def _joined(slides: list[Slide]) -> list[Slide]:
@@ -153,7 +161,8 @@ def whole_answer(question: Question) -> str:
     """Return the sentence with the answer to a question. If the question has options, quote the right one."""
     if not question.options:
         return question.because
-    return tr("The answer is {letter}: “{text}”", letter=LETTERS[question.right], text=question.options[question.right])
+    text = re.sub('^["“]([^"“”]*)["”]$', r"\1", question.options[question.right])  # An option can be a quotation.
+    return tr("The answer is {letter}: “{text}”", letter=LETTERS[question.right], text=text)
 
 
 def _answer(play: LessonPlay, page: Slide, question: Question) -> list[Slide]:

@@ -118,7 +118,7 @@ class ChosenNode(Layer):
             reply.message = tr(
                 "{node} isn't a running leader. To write to the leader, press w without a number.", node=name
             )
-        elif key in ("u", "w", "?") or key.isdecimal():
+        elif key in ("u", "w", "m", "?") or key.isdecimal():
             presenter.story.press(key)
 
     def view(self) -> LectureScreen:

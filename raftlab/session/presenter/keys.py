@@ -24,11 +24,12 @@ ELECT: Final = ("e", tr_as("key", "election"))
 WRITE: Final = ("w", tr("write"))
 CUT: Final = ("/", tr_as("action", "cut"))
 REPAIR: Final = ("x", tr("repair"))
+MORE: Final = ("m", tr_as("key", "more"))
 UNDO: Final = ("u", tr("undo"))
 
 COMMAND_HINTS: Final = {
     "crash": CRASH, "restart": RESTART, "pause": PAUSE, "propose": WRITE, "partition": CUT, "heal": REPAIR,
-    "timer": ELECT,
+    "timer": ELECT, "read": MORE, "transfer": MORE, "members": MORE, "snapshot": MORE, "link": MORE,
 }  # fmt: skip
 """The hint for each command that a teacher can give, by the command's word in a lesson."""
 COMMAND_KEYS: Final = tuple(key for key, _ in COMMAND_HINTS.values())

@@ -17,6 +17,7 @@ from raftlab.session.presenter.keys import (
     CRASH,
     ELECT,
     GO_ON,
+    MORE,
     PAUSE,
     REPAIR,
     RESTART,
@@ -48,6 +49,14 @@ def has_keys_for(task: Task) -> bool:
     return task.needed is not None and task.needed <= COMMAND_HINTS.keys()
 
 
+def by_number(names: Sequence[str]) -> dict[str, str]:
+    """Return the nodes by their numbers. "3" is n3, or the third node if the names have no numbers."""
+    numbered = {name.lstrip(ascii_letters): name for name in names}
+    if len(numbered) < len(names) or not set(numbered) <= set("123456789"):
+        return {str(number): name for number, name in enumerate(names, 1)}
+    return dict(sorted(numbered.items()))
+
+
 class Offers:
     """Answers questions about the current picture of a part. It changes nothing."""
 
@@ -55,18 +64,16 @@ class Offers:
         self.part, self.player = part, player
 
     def names(self) -> list[str]:
-        return [row.name for row in self.player.scene().after.rows]
+        """Return the nodes of the picture, without a node that a task's solution will add."""
+        nodes = self.player.state().nodes
+        return [row.name for row in self.player.scene().after.rows if row.name in nodes]
 
     def leader(self) -> str | None:
         return next((row.name for row in self.player.scene().after.rows if row.role == "leader"), None)
 
     def node_for(self, key: str) -> str | None:
-        """Return the node that a digit chooses, or None. "3" chooses n3, or the third node if names have no numbers."""
-        names = self.names()
-        numbered = {name.lstrip(ascii_letters): name for name in names}
-        if len(numbered) < len(names) or not set(numbered) <= set("123456789"):
-            numbered = {str(number): name for number, name in enumerate(names, 1)}
-        return numbered.get(key)
+        """Return the node that a digit chooses, or None."""
+        return by_number(self.names()).get(key)
 
     def how_to_count(self) -> str:
         """If a node's number isn't in its name, return a sentence that says which node has the number 1."""
@@ -140,18 +147,29 @@ class Offers:
         outcome = self.outcome() if self.player.at_end else None
         return outcome if outcome and outcome.is_decided else None
 
+    def _commands(self) -> list[str]:
+        """Return the commands that have a key. Before its verdict, an open task allows only some of them."""
+        task = None if self.verdict() else self.open_task()
+        return [word for word in COMMAND_HINTS if not task or word in task.allowed]
+
+    def more_commands(self) -> list[str]:
+        """Return the commands that the key `m` offers. The captions of a lecture can't explain them."""
+        has_menu = self.player.lane.can_fork and not self.player.show.is_lecture
+        return [word for word in self._commands() if has_menu and COMMAND_HINTS[word] == MORE]
+
     def _forbidden(self) -> dict[str, str]:
         """Return the key and the name of each action that an open task doesn't allow before its verdict."""
-        task = None if self.verdict() else self.open_task()
-        return dict(hint for word, hint in COMMAND_HINTS.items() if task and word not in task.allowed)
+        return dict({*COMMAND_HINTS.values()} - {COMMAND_HINTS[word] for word in self._commands()})
 
     def allowed(self, hints: Iterable[Key]) -> tuple[Key, ...]:
-        """Return the hints without the commands that an open task doesn't allow."""
-        forbidden = self._forbidden()
-        return tuple(it for it in hints if it[0] not in forbidden)
+        """Return each hint once, without the commands that an open task doesn't allow."""
+        hidden = {*self._forbidden(), *(() if self.more_commands() else MORE[:1])}
+        return tuple(it for it in dict.fromkeys(hints) if it[0] not in hidden)
 
     def refusal(self, key: str) -> str:
         """If the key gives a command that an open task doesn't allow, return a sentence that says so."""
+        if key == MORE[0] and not self.more_commands():
+            return tr("There are no more actions here.")
         action = self._forbidden().get(key)
         return tr("This task doesn't allow the action “{action}”.", action=action) if action else ""
 
@@ -241,8 +259,10 @@ class Offers:
         if player.has_acted and task.offered:
             is_same = self._next_offered(task) in self._sent()
             return (("w", tr("send the command again") if is_same else tr("send the next command")), UNDO, go_on)
-        own = [hint for word, hint in COMMAND_HINTS.items() if word in task.allowed and player.can_act]
-        return (self.digits_hint(), *own, go_on) if own and has_keys_for(task) else (go_on,)
+        own = dict.fromkeys(hint for word, hint in COMMAND_HINTS.items() if word in task.allowed and player.can_act)
+        if not (own and has_keys_for(task)):
+            return (go_on,)
+        return (*own, go_on) if own.keys() == {MORE} else (self.digits_hint(), *own, go_on)
 
     def hints_without_majority(self) -> tuple[Key, ...]:
         """Return the keys that can bring a majority back, and what the next PageDown will do."""

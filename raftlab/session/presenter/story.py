@@ -34,6 +34,7 @@ from raftlab.session.presenter.keys import (
     WRITE,
 )
 from raftlab.session.presenter.layer import Layer
+from raftlab.session.presenter.more import MoreActions
 from raftlab.session.presenter.offers import has_dashed_entry, has_keys_for
 from raftlab.session.presenter.part_list import PartList
 from raftlab.session.real_player import RealPlayer
@@ -183,6 +184,9 @@ class Story(Layer):
         elif key == "/":
             action.finish_step()
             presenter.layers.append(PlannedCut(presenter, action))
+        elif key == "m":
+            action.finish_step()
+            MoreActions(presenter, action).open()
         elif key == "x":
             action.repair()
         elif key == "w":

@@ -217,7 +217,7 @@ class Lecture(Page):
     def _nodes(self, view: LectureScreen) -> Iterator[Element]:
         """Yield a button for each node that the teacher can choose now. Call this after `_draw`."""
         if view.scene and not view.rules and view.cut is None and self._presenter.player.can_act:
-            for name in (row.name for row in view.scene.after.rows):
+            for name in self._presenter.offers.names():
                 style = placed(self._drawing.node_area(view.scene, name), _AREA)
                 yield tag("button.node", on_click=partial(self._click_node, name), aria_label=name, style=style)
 

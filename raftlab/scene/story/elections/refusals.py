@@ -28,6 +28,11 @@ class Refusal(Struct, frozen=True):
     logs: str  # If the logs are the reason and both are known, this text compares them.
     is_longer: bool  # If true, the logs end with the same term, so their lengths decide.
 
+    @property
+    def is_silent(self) -> bool:
+        """Return whether the node ignores the request, and sends no answer."""
+        return self.reason in ("lease", "leads", "restarted")
+
 
 def refusal_of(event: e.VoteRefused, cluster: Cluster, position: int) -> Refusal:
     """Return the refusal for an event, with the details that only the state at this moment shows."""
@@ -91,9 +96,7 @@ def why_refused(refusals: list[Refusal], election: Election) -> str:
         case "lease":
             return tr("{nodes} heard from the leader a short time ago.", **facts)
         case "leads":
-            return tr_count(
-                "{nodes} leads and ignores vote requests.", "{nodes} lead and ignore vote requests.", count, **facts
-            )
+            return tr_count("{nodes} is still a leader.", "{nodes} are still leaders.", count, **facts)
         case "restarted":
             return tr("{nodes} restarted a short time ago. Perhaps a leader is still running.", **facts)
         case "learner":

@@ -120,8 +120,16 @@ def _add_refusals(walk: Walk, election: Election, no: list[Refusal]) -> None:
             continue
         who, position = [it.node for it in same], max(it.position for it in same)
         text = tr("{who} do not vote for {node}.") if len(who) > 1 else tr("{who} does not vote for {node}.")
-        draft = Draft(text.format(who=list_or_count(who), node=election.node), because)
-        beat = Answers("elect.no", *walk.at(position), nodes=who, refusal_reason=reason, draft=draft)
+        text = text.format(who=list_or_count(who), node=election.node)
+        so_far = walk.timeline.index_at(walk.timeline.time_of(position))
+        ignoring = [it.node for it in no if it.is_silent and it.position <= so_far] if same[0].is_silent else []
+        if ignoring and walk.timeline.header.is_simulation:  # Some real systems answer "no" instead.
+            text = tr_count(
+                "{who} gets {node}'s request, but ignores it.", "{who} get {node}'s request, but ignore it.", len(who),
+                who=list_or_count(who), node=election.node,
+            )  # fmt: skip
+        draft = Draft(text, because)
+        beat = Answers("elect.no", *walk.at(position), nodes=who, refusal_reason=reason, ignoring=ignoring, draft=draft)
         # A node refuses before any answer arrives. So the candidate hasn't counted its votes at this position.
         is_soon = walk.at(election.last_vote)[1] - beat.at_us < close_us(walk.cluster)
         if (

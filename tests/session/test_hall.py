@@ -1,0 +1,171 @@
+"""What teachers need in a hall: true arrows, keys for the tasks, and pictures that the last row can read."""
+
+from math import dist
+
+import pytest
+from msgspec.structs import replace
+
+from raftlab.content import data_path
+from raftlab.scene.cells import CellDrawing
+from raftlab.scene.colours import DARK, rgb
+from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
+from raftlab.scene.lecture.slides import with_fitting_bars
+from raftlab.scene.shapes import Box, Path, Shape
+from raftlab.session.parts import lecture_parts
+from raftlab.session.presenter import Presenter
+from tests.session.test_lesson_slides import after_keys, question_of, step_of, step_show, texts, words_at, words_on
+
+
+def slide(lesson: str, step: str, sentence: str) -> LectureScreen:
+    it = step_of(lesson, step)
+    it.player.go(next(at for at, beat in enumerate(it.player.show.beats) if sentence in beat.sentence))
+    return it.view()
+
+
+def shapes(view: LectureScreen) -> dict[str, Shape]:
+    frame = LectureDrawing(DARK).frame(view)
+    return {it.key: it for it in (*frame.still, *frame.moving)}
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "sentence", "arrows"),
+    [
+        ("reads", "no-votes", "n1 gets n3's request, but ignores it.", {"rival n3 n1", "arrow n3 n2 vote?"}),
+        ("reads", "no-votes", "As long as n2 gets", {"rival n3 n1", "arrow n3 n2 vote?"}),
+        ("reads", "exam-restart", "n2 ignores the request.", {"arrow n3 n2 vote?"}),
+        ("a-real-outage", "exam-operator", "but ignores it.", {"arrow n1 n2 vote?"}),
+    ],
+)
+def test_an_ignored_request_arrives_and_nothing_is_lost(lesson: str, step: str, sentence: str, arrows: set) -> None:
+    view = slide(lesson, step, sentence)
+    terminal = "".join(CellDrawing(80, 13, DARK).draw(view.scene).lines()[2:])
+
+    assert arrows <= shapes(view).keys()
+    assert not [it for it in shapes(view) if it.startswith("broken")]
+    assert [it.text for it in texts(view)].count("ignores it") == terminal.count("ignores it") == len(arrows)
+    assert "×" not in terminal
+
+
+def test_a_last_picture_has_no_bar_of_a_node_that_its_caption_does_not_name() -> None:
+    last = step_show("partial-partitions", "stuck").slides[-1]
+    beat, cluster = replace(last.beat, sentence="n3 can't win.", reason=""), last.moment[0].state(last.moment[1])
+
+    assert last.sheet.act.end.bars
+    assert not with_fitting_bars(last.sheet.act, beat, cluster, is_task=False).end.bars
+
+
+def test_a_slow_request_does_not_reach_the_old_leader() -> None:
+    view = slide("reads", "exam-handover", "n2 asks for votes")
+
+    assert "rival n2 n1" not in shapes(view)
+    assert [it.flight.target for it in view.scene.flying if it.flight.is_slow] == ["n1"]
+
+
+def test_the_slide_that_names_a_vote_also_counts_it() -> None:
+    assert "2 of 3 votes" in words_at("reads", "exam-handover", "n3 votes")
+
+
+@pytest.mark.parametrize(
+    ("step", "sentence"), [("no-rest", "n3 asks the others"), ("no-rest", "of term 2"), ("ask-first", "keeps asking")]
+)
+def test_the_cross_of_a_broken_link_is_far_from_a_vote(step: str, sentence: str) -> None:
+    paths = [it for it in shapes(slide("partial-partitions", step, sentence)).values() if isinstance(it, Path)]
+    broken, arrows = ([x for it in paths if it.key.startswith(key) for x in it.points[::2]] for key in ("bro", "arr"))
+
+    assert max(broken) + 20 < min(arrows)
+
+
+def test_options_leave_room_between_a_broken_link_and_the_links_that_work() -> None:
+    found = shapes(LectureScreen(question_of(step_show("partial-partitions", "left-behind"))))
+
+    assert dist(found["link n1 n2"].points[:2], found["link n1 n2"].points[-2:]) > 200
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "actions", "failure"),
+    [
+        ("reads", "provoke", "3 /, w, m 2 3", ""),
+        ("reads", "provoke", "3 /, w, m 1 3", "checked"),
+        ("partial-partitions", "calm", "m 2", ""),
+        ("partial-partitions", "deaf-node", "m 2 3 2 m 1 3 2", ""),
+        ("partial-partitions", "exam-repair", "m 3 4 1", ""),
+        ("joint-consensus", "empty-node", "m a 4 enter, m 4 enter", ""),
+        ("joint-consensus", "empty-node", "m a enter", "empty"),
+        ("joint-consensus", "remove-leader", "m 2 1 1 enter", ""),
+        ("snapshots", "force", "3 c w, m 1 3 r", ""),
+        ("tuning", "closer", "m 3, w", ""),
+        ("tuning", "update", "m 2, 1 c", ""),
+        ("cost", "exam-wrong-city", "m 1 3, w", ""),
+        ("a-real-outage", "exam-operator", "m 1 1 enter, x", ""),
+    ],
+)
+def test_a_teacher_can_try_a_task_with_the_key_m(lesson: str, step: str, actions: str, failure: str) -> None:
+    it = after_keys(lesson, step, f"vote {actions.replace(',', ' end')}")
+
+    assert (it.offers.verdict().is_solved, it.offers.verdict().failure) == (not failure, failure)
+
+
+@pytest.mark.parametrize(
+    ("keys", "sentence"), [("m 1 2", "n2 answers the client: `x=2`."), ("m 4 a enter", "n4"), ("m 5 3", "snapshot")]
+)
+def test_a_what_if_can_have_a_read_or_a_membership_change(keys: str, sentence: str) -> None:
+    it = after_keys("reads", "prove-it", keys)
+
+    assert it.player.has_acted
+    assert any(sentence in beat.sentence for beat in it.player.show.beats)
+
+
+@pytest.mark.parametrize("keys", ["m escape", "m 1 pagedown", "m 4 enter escape", "m 3 2 9 escape", "m 4 1 escape"])
+def test_an_unfinished_action_changes_nothing(keys: str) -> None:
+    it = after_keys("reads", "prove-it", keys)
+
+    assert (it.player.has_acted, it.top) == (False, it.story)
+
+
+def test_the_menu_says_why_a_node_cannot_be_chosen() -> None:
+    assert "n2: is the leader already" in words_on(after_keys("reads", "prove-it", "m 3 2").view())
+
+
+def test_a_node_that_has_not_joined_cannot_be_chosen() -> None:
+    assert "No node has the number 4." in words_on(after_keys("joint-consensus", "empty-node", "4").view())
+
+
+def test_a_lecture_has_no_more_actions() -> None:
+    it = Presenter(lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[1:2])
+    it.press("?")
+    assert "m" not in dict(it.view().keys)
+
+    it.press("m")
+
+    assert it.view().message == "There are no more actions here."
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "least"),
+    [
+        ("odd-node-sizing", "one-more-answer", 34),
+        ("split-votes", "narrow-or-wide", 34),
+        ("partition-recovery", "what-she-knows", 26),
+        ("raft-and-paxos", "figure-8", 30),
+    ],
+)
+def test_the_last_row_can_read_a_question_about_two_clusters(lesson: str, step: str, least: int) -> None:
+    assert min(it.size for it in texts(LectureScreen(question_of(step_show(lesson, step))))) >= least
+
+
+def test_the_answer_about_two_clusters_leaves_all_room_to_their_logs() -> None:
+    view = slide("partition-recovery", "what-she-knows", "The answer is")
+
+    assert view.scene.sentence == "The answer is B: “We don't know if your change is saved.”"
+    assert min(it.size for it in texts(view)) >= 30
+
+
+def test_no_grey_text_of_a_slide_is_faint() -> None:
+    assert min(min(rgb(it.colour)) for it in texts(slide("reads", "exam-restart", "So 300 ms")) if it.y < 60) > 200
+
+
+def test_a_hall_sees_that_the_lease_ends_first() -> None:
+    found = shapes(slide("reads", "lease-rule", "lease ends before"))
+    lease, no_vote = (it for it in (found["field 2 1"], found["field 3 1"]) if isinstance(it, Box))
+
+    assert no_vote.x + no_vote.width - lease.x - lease.width > 60
