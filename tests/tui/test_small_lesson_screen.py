@@ -553,7 +553,7 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
         ("partition-recovery", 5, "", ["x repair", "space play", "t retry", "b back", "q quit"]),
         ("partition-recovery", 6, "h h t", ["x repair", "space play", "solution", "b back", "q quit"]),
         ("quorum-math", 6, "s e v e n", ["Type your answer in digits."]),
-        ("reads", 6, "n", ["×"]),
+        ("reads", 6, "n", ["ignores it"]),
         ("split-votes", 4, "2 enter n", ["No node leads yet.", "1 of 3 votes", "has a leader.", "3 of 3 votes"]),
         ("split-votes", 4, "2 enter n n b", ["Last picture: No node leads yet.", "only its own vote."]),
         ("log-replication", 12, "7 6 5 4 n", ["had already accepted a later entry"]),
