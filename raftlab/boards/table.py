@@ -33,12 +33,12 @@ class WordTable(Board, frozen=True):
         rows: Rows = ()
         is_modified = False
         for item in reader.items() if reader.is_list else [reader]:
-            fields = item.fields((), ("say", "why", "rows", "point", "wait", "modified"))
+            fields = item.fields((), ("say", "why", "rows", "point", "modified"))
             if "rows" in fields:
                 rows = tuple(tuple(map(_box, row.items())) for row in fields["rows"].items())
             say, why = (tr(fields[name].text()) if name in fields else "" for name in ("say", "why"))
             cursor = fields["point"].integer(1, len(rows)) - 1 if "point" in fields else None
-            pages.append(Sheet(say, why, rows, cursor, waits="wait" in fields and fields["wait"].boolean()))
+            pages.append(Sheet(say, why, rows, cursor))
             is_modified |= "modified" in fields and fields["modified"].boolean()
         return cls(tuple(pages) or (Sheet(),), is_modified=is_modified)
 

@@ -60,7 +60,6 @@ class Sheet(Struct, frozen=True):
     cursor: int | None = None
     act: Act | None = None
     moves: tuple[str, ...] = ()
-    waits: bool = False  # In a lesson, the next sheet comes only when the learner asks for it.
 
 
 def _beat(sheet: Sheet) -> Beat:

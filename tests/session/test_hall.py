@@ -48,10 +48,10 @@ def test_an_ignored_request_arrives_and_nothing_is_lost(lesson: str, step: str, 
 
 def test_a_last_picture_has_no_bar_of_a_node_that_its_caption_does_not_name() -> None:
     last = step_show("partial-partitions", "stuck").slides[-1]
-    beat, cluster = replace(last.beat, sentence="n3 can't win.", reason=""), last.moment[0].state(last.moment[1])
+    beat = replace(last.beat, sentence="n3 can't win.", reason="")
 
     assert last.sheet.act.end.bars
-    assert not with_fitting_bars(last.sheet.act, beat, cluster, is_task=False).end.bars
+    assert not with_fitting_bars(last.sheet.act, beat, is_task=False).end.bars
 
 
 def test_a_slow_request_does_not_reach_the_old_leader() -> None:

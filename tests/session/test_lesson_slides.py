@@ -15,7 +15,7 @@ from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
-from raftlab.scene.lecture.slides import Slide, with_fitting_bars
+from raftlab.scene.lecture.slides import Slide
 from raftlab.scene.measure import fits_one_line
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
@@ -1749,18 +1749,6 @@ def test_the_bars_of_a_slide_belong_to_the_nodes_that_its_text_is_about(
     sheet = next(it for it in step_show(lesson, step).sheets if words in it.sentence + it.reason)
 
     assert sorted(it.node for it in sheet.act.end.bars) == owners
-
-
-def test_an_old_leader_with_a_majority_gets_a_bar_if_the_caption_of_an_election_names_it() -> None:
-    slides = step_show("single-server-changes", "two-majorities").slides
-    slide = next(it for it in slides if it.beat and it.beat.is_about("elect.win"))
-    timeline, position = slide.moment
-    beat = replace(slide.beat, reason="n1 still reaches 3 of its 5 voters.")
-
-    act = with_fitting_bars(slide.sheet.act, beat, timeline.state(position), is_task=False)
-
-    assert [it.node for it in slide.sheet.act.end.bars] == ["n2"]
-    assert [it.node for it in act.end.bars] == ["n2", "n1"]
 
 
 @pytest.mark.parametrize(

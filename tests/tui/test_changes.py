@@ -73,7 +73,7 @@ def test_the_error_for_a_wrong_election_timeout_says_what_to_change(text: str, e
 @pytest.mark.parametrize(
     ("allow", "foot"),
     [
-        ("[timer, link, set]", "e election  l one link  o parameters  h hint"),
+        ("[timer, link, set]", "e election   l one link   o parameters"),
         ("[set]\n    parameters: [election-timeout]", "o set the election timeout"),
         ("[transfer]", "m hand over"),
     ],

@@ -17,7 +17,7 @@ from raftlab.tui.task import step_parts
 from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import Progress
 from tests.tui.screens import SMALL, WIDE, given, picture_on, showing, words_in, words_on
-from tests.tui.test_task_keys import WAITING_TABLE, screen_at
+from tests.tui.test_task_keys import screen_at
 
 
 @pytest.mark.parametrize(("lesson", "step"), [("a-real-outage", 2), ("cost", 2)])
@@ -486,7 +486,7 @@ async def test_an_accepted_ballot_is_inside_its_box() -> None:
 
 
 async def test_only_one_key_offers_to_start_an_animation() -> None:
-    async with showing(lambda: screen_at(WAITING_TABLE, 1), SMALL) as (app, _):
+    async with showing(lambda: screen_at("single-server-changes", 1), SMALL) as (app, _):
         assert "enter watch" in words_in(app, "KeyLine")
         assert "space" not in words_in(app, "KeyLine")
 

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
 
 from raftlab.core.commands import Crash, Propose, Read
@@ -14,8 +12,6 @@ from raftlab.tui.lesson_keys import is_possible, label_of, why_refused
 from raftlab.tui.prose import prose
 from raftlab.tutor import Progress, open_lesson
 from tests.tui.screens import SMALL, given, press_at_once, showing, watching, words_in, words_on
-
-WAITING_TABLE = str(Path(__file__).parents[1] / "data" / "waiting-table")
 
 
 def screen_at(name: str, number: int) -> LearnScreen:
@@ -258,20 +254,6 @@ async def test_a_small_screen_shows_the_point_of_a_step(name: str, number: int, 
         await pilot.press(*keys.split())
 
         assert words in words_on(app)
-
-
-@pytest.mark.parametrize("key", ["enter", "space"])
-async def test_a_page_of_a_table_can_wait_for_a_key(key: str) -> None:
-    screen = screen_at(WAITING_TABLE, 1)
-    async with showing(lambda: screen) as (_, pilot):
-        for page in range(1, 3):
-            await pilot.press(key)
-            screen.show.tick(60_000)
-
-            assert screen.show.board is not None
-            assert screen.show.board.sheet == screen.play.boards[page].sheet()
-            assert not screen.show.moving
-        assert screen.controls.reply() is not None
 
 
 async def test_backspace_deletes_the_character_before_the_cursor() -> None:

@@ -1,12 +1,8 @@
 """A lesson's picture is clear on the site, also on a phone."""
 
-from pathlib import Path
-
 import pytest
 
 from raftlab.scene.measure import width_of
-from raftlab.tutor.library import open_lesson
-from tests.web.learner import Learner
 from tests.web.reader import Reader
 from tests.web.test_learn import at
 
@@ -64,17 +60,6 @@ def test_the_proof_has_indexes_above_its_entries_and_terms_inside_them():
 
     assert "entry 3" in text
     assert "term 4\nz=7" in text
-
-
-def test_a_page_that_waits_for_the_reader_has_no_button_play(monkeypatch):
-    lesson = open_lesson(str(Path(__file__).parents[1] / "data" / "waiting-table"))
-    monkeypatch.setattr("raftlab.web.pages.lesson.open_lesson", lambda _: lesson)
-    learner = Learner("vote-rule")
-
-    learner.use("watch")
-
-    assert "Next picture" in learner.view.text
-    assert "Play" not in learner.view.text
 
 
 def test_the_question_of_a_check_does_not_cover_the_indexes():

@@ -8,10 +8,8 @@ from msgspec import Struct
 from msgspec.structs import astuple, replace
 
 from raftlab.core.model import CRASHED
-from raftlab.core.quorum import is_quorum
 from raftlab.core.widths import words_to_read
-from raftlab.scene.acts.director import majority_bars
-from raftlab.scene.reach import config_of, has_majority, reached
+from raftlab.scene.reach import has_majority
 from raftlab.scene.scene import Flying, Scene
 from raftlab.scene.sheet import Sheet, SheetShow
 from raftlab.scene.show import WORD_MS
@@ -91,25 +89,17 @@ def has_needless_bars(beat: Beat, cluster: Cluster) -> bool:
     return beat.is_about("stays") and has_majority(cluster) and not cluster.has_cut_link()
 
 
-def with_fitting_bars(act: Act, beat: Beat, cluster: Cluster, *, is_task: bool) -> Act:
+def with_fitting_bars(act: Act, beat: Beat, *, is_task: bool) -> Act:
     """Return the act with bars that suit the text of a slide.
 
     A run's last picture loses a lone bar if its caption is about other nodes. After a task, it also loses
-    the lone bar of an old leader. An election's caption can name an old leader that has a majority on the other side
-    of a partition. Then that leader gets a bar, too.
+    the lone bar of an old leader.
     """
     caption, owners = f"{beat.sentence} {beat.reason}", {it.node for it in act.end.bars}
     old = {it.name for it in act.end.rows if it.role == "old"}
-    if beat.is_about("stays") and len(owners) == 1:
-        if not any(it in caption for it in owners) or (is_task and owners <= old):
-            return act.changed(lambda it: replace(it, bars=()))
-    elif beat.is_about("elect.win") and owners:
-        for name in sorted(old - owners):
-            near = reached(cluster, name)
-            if name in caption and owners.isdisjoint(near) and is_quorum(config_of(cluster, name), near):
-                bars = majority_bars(cluster, name, near, cluster.nodes[name].current_term or 0, "reaches")
-                added = (replace(it, title="", has_ticks=False) for it in bars)
-                act = replace(act, end=replace(act.end, bars=(*act.end.bars, *added)))
+    misleads = not any(it in caption for it in owners) or (is_task and owners <= old)
+    if beat.is_about("stays") and len(owners) == 1 and misleads:
+        return act.changed(lambda it: replace(it, bars=()))
     return act
 
 

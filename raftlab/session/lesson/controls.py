@@ -318,9 +318,7 @@ class LessonControls:
 
     def space(self) -> None:
         """Handle `space`: pause or continue the animation. If the animation has ended, let the clusters run on."""
-        if self.show.board_waits:
-            self.show.skip()
-        elif self.show.is_playing:
+        if self.show.is_playing:
             self.show.paused = not self.show.paused
         elif self.play.verdict is None and self.play.step.plays_by_itself:
             self.show.watch()

@@ -114,11 +114,6 @@ class LessonShow:
         return self.board is not None and self.board.is_playing
 
     @property
-    def board_waits(self) -> bool:
-        """Return whether the board's page stays until the learner goes on."""
-        return self.board is not None and self.board.is_playing and self.board.sheet.waits
-
-    @property
     def front(self) -> int:
         """Return the number of the cluster whose beat is playing. If no beat plays, use the cluster in focus."""
         return self.play.session.focus if self._playlist.now is None else self._playlist.now.cluster
@@ -448,12 +443,12 @@ class LessonShow:
     @property
     def moving(self) -> bool:
         """Return whether the picture changes with time."""
-        return self.is_playing and not self.paused and not self.board_waits
+        return self.is_playing and not self.paused
 
     def tick(self, elapsed_ms: float) -> None:
         """Move the current beat forward by `elapsed_ms`. At its end, begin the next beat."""
         playlist = self._playlist
-        if self.paused or self.board_waits:
+        if self.paused:
             return
         if self.board is not None and self.board.is_playing:
             self.board.tick(elapsed_ms)

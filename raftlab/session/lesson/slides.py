@@ -327,7 +327,7 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     elif play.step.is_task and play.verdict is not None and has_needless_bars(beat, lane.state()):
         act = act.changed(lambda it: replace(it, bars=()))
     else:
-        act = with_fitting_bars(act, beat, story.timeline.state(pictured), is_task=play.step.is_task)
+        act = with_fitting_bars(act, beat, is_task=play.step.is_task)
     slide = Slide(
         Sheet(beat.sentence, beat.reason, act=act), title, moment, beat, lead_in=story.lead_in(number), tables=tables
     )

@@ -227,9 +227,8 @@ class LessonPage(Page):
         offers, is_task = controls.offers, play.step.is_task
         # The site shows fewer actions than the terminal, especially during an animation.
         shows_reset = offers["reset"] and not controls.has_failed and (is_task or not is_playing)
-        can_pause = is_playing and not self._show.board_waits
         others = (
-            ("space", tr("Pause") if self._show.moving else tr("Play"), controls.space, can_pause),
+            ("space", tr("Pause") if self._show.moving else tr("Play"), controls.space, is_playing),
             ("h", tr("Hint"), controls.hint, offers["hint"] and not is_playing),
             ("s", tr("Solution"), controls.solve, offers["solve"]),
             ("n", tr("next step") if play.passed else tr("Skip this step"), controls.next, offers["next"]),

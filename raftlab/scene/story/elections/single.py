@@ -123,7 +123,9 @@ def _add_refusals(walk: Walk, election: Election, no: list[Refusal]) -> None:
         text = text.format(who=list_or_count(who), node=election.node)
         so_far = walk.timeline.index_at(walk.timeline.time_of(position))
         ignoring = [it.node for it in no if it.is_silent and it.position <= so_far] if same[0].is_silent else []
-        if ignoring and walk.timeline.header.is_simulation:  # Some real systems answer "no" instead.
+        if walk.timeline.header.source == "hashicorp-raft":  # This library answers "no" instead.
+            ignoring = []
+        if ignoring:
             text = tr_count(
                 "{who} gets {node}'s request, but ignores it.", "{who} get {node}'s request, but ignore it.", len(who),
                 who=list_or_count(who), node=election.node,
