@@ -55,7 +55,7 @@ _RAFT: Final = tr(
 )
 _LEGEND: Final = tr(
     "Each name, such as n1, is one computer: a **node**. A crown marks the **leader**. The boxes in a node's row are "
-    "its **log**: a list of changes, such as a new price. A dashed box isn't final yet."
+    "its **log**: a list of changes to the data. A dashed box isn't final yet."
 )
 
 
