@@ -67,7 +67,8 @@ class Case:
         self.slowness = details.Slowness(took_us=worst.took_us)
         self.election = details.Election(tries=self.first.tries)
         self.mark("exits", next((it for it in signs if it.logged.fatal), None))
-        if len(signs) > 1:
+        is_repeated_by_go = len(signs) == 2 and self.last.logged.text == f"panic: {self.logged.text}"  # not translated
+        if len(signs) > 1 and not is_repeated_by_go:
             self.marks["last"] = self.last
             self._mark_retry()
         if node:

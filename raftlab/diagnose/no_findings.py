@@ -24,6 +24,7 @@ _ONLY_REMOVED: Final = tr(
     "To see the state of the cluster, give raftlab the log files of the other nodes."
 )
 _TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.")
+_NEW_CLUSTER: Final = tr("These files begin with a new, empty cluster.")
 _OLD_ALARM: Final = tr(
     "An alarm from before these files can still be on, because a restart doesn't end it. "
     "To check this, run `etcdctl alarm list`."
@@ -64,14 +65,18 @@ def without_findings(known: Evidence) -> Diagnosis:
         return Diagnosis(True, sentences(tr("Nothing went wrong."), leads, facts))
     verdict = tr("Apart from that, raftlab found no trouble in these files.") if transfers else _NO_TROUBLE
     test = sentences(_UNSEEN_TROUBLE, known.old_etcd, _TEST_REQUEST if history.is_etcd else "")
-    alarm = _OLD_ALARM if history.is_etcd and _all_begin_with_a_restart(history) else ""
-    return Diagnosis(True, sentences(transfers, verdict, leads, facts, test, alarm))
+    return Diagnosis(True, sentences(transfers, verdict, leads, facts, _before_the_files(history), test))
 
 
-def _all_begin_with_a_restart(history: ClusterHistory) -> bool:
-    """Return whether each node's first start is with old data, and the node has no leader before it."""
-    starts = [history.first("started", it) for it in history.files]
-    return all(it and it.term and not history.last_with_leader(it.node, it.at_us) for it in starts)
+def _before_the_files(history: ClusterHistory) -> str:
+    """If each etcd node's file begins with a start, say which earlier trouble the files can't show."""
+    firsts = (history.first("started", it) for it in history.files)
+    starts = [it for it in firsts if it and not history.last_with_leader(it.node, it.at_us)]
+    if not history.is_etcd or len(starts) < len(history.files):
+        return ""
+    if all(it.has_no_data for it in starts):
+        return _NEW_CLUSTER
+    return _OLD_ALARM if all(it.term for it in starts) else ""
 
 
 def _lasting_leader(known: Evidence) -> Sign | None:
@@ -150,7 +155,8 @@ def _other_events(known: Evidence) -> str:
     removed = sorted({it.node for it in history.all("removed") + history.all("removed-still-running")})
     unnamed = [it for it in removed if it.startswith(UNNAMED)]  # `removed` can also have the IDs of these nodes.
     keep = tr(
-        "Somebody removed {nodes}. If you didn't expect this, keep the data, even if etcd tells you to delete it."
+        "Somebody removed {nodes}. "
+        "If you didn't expect this, keep <nodes:its|their> data, even if etcd tells you to delete it."
     )
     restarted = sorted({it.node for it in history.all("started") if it.term})
     parts = [

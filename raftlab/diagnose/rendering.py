@@ -132,7 +132,8 @@ def _with_short_ids(diagnosis: Diagnosis) -> Diagnosis:
 
     def start(found: re.Match[str]) -> str:
         is_code = found.string.count("`", 0, found.start()) % 2
-        return found[0] if is_code or starts[found[0][:_ID_DIGITS]] > 1 else found[0][:_ID_DIGITS]
+        with_letter = len(found[0]) - len(found[0].lstrip("0123456789")) + 1  # Digits alone look like a number.
+        return found[0] if is_code or starts[found[0][:_ID_DIGITS]] > 1 else found[0][: max(_ID_DIGITS, with_letter)]
 
     def short[S: Struct](part: S, *fields: str) -> S:
         return replace(part, **{it: _ID.sub(start, getattr(part, it)) for it in fields})

@@ -585,7 +585,7 @@ def test_the_end_of_a_pause_is_not_given_as_its_start(tmp_path: Path) -> None:
 def test_the_advice_starts_nodes_only_if_one_can_be_down(is_down: bool, tmp_path: Path) -> None:
     text = as_text(diagnosed(OUTAGES / "expstop-35" if is_down else while_expired(tmp_path)), 500)
 
-    assert "Replace each certificate" in text
+    assert "Find each expired certificate" in text
     assert ("Start each node that is still down." in text) == is_down
 
 

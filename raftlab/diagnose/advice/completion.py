@@ -47,10 +47,17 @@ def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, 
     main = _with_old_keys(known, main)
     main = _with_repeated_writes(known, main, others)
     findings = tuple(_with_the_full_cluster(known, it) for it in (main, *others))
+    commands = (it.command for one in findings for it in one.do_first if not it.is_last_resort)
+    if any("raftlab etcd keys" in it for it in commands):  # not translated
+        findings = tuple(_without(it, "keep-old-data") for it in findings)
     # The later passes add no commands.
     findings = tuple(with_endpoints(known, it) for it in findings)
     findings = tuple(with_right_tool(known, it) for it in findings)
     return tuple(_in_safe_order(known, it, findings) for it in findings)
+
+
+def _without(finding: Finding, purpose: str) -> Finding:
+    return replace(finding, do_first=tuple(it for it in finding.do_first if it.purpose != purpose))
 
 
 def _in_safe_order(known: Evidence, finding: Finding, findings: tuple[Finding, ...]) -> Finding:

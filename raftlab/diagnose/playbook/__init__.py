@@ -84,6 +84,7 @@ Purpose = Literal[
     "repeat-writes",  # After a restore, the user repeats the writes that only the old WALs have.
     "compare-hashes",  # After a restore, the user checks that all nodes have the same data.
     "restart-watchers",  # After a restore, the user restarts the programs that watch keys.
+    "keep-old-data",  # After a repair, the action warns that old data can have keys that the cluster lacks.
     "save-snapshot",  # The command saves a snapshot, before a risky step.
     "start-if-down",  # The text only says: if these nodes are still down, start them with their old data.
     "before-restarts",  # The user must do this before any restart.

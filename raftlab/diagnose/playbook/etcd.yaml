@@ -219,6 +219,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       purpose: start-if-down
     - &health {text: Check that all nodes are healthy., command: etcdctl endpoint health --cluster}
     - text: "{?two_versions}Keep each old data directory. It can have keys that the repaired cluster lacks."
+      purpose: keep-old-data
       reason: "`raftlab etcd keys` lists these keys, and `raftlab etcd writes` lists the last writes in a WAL. See `raftlab guide real-etcd`."
   undone:
     - text: Somebody has already undone the change of {undone_flags}. Check that all nodes are healthy. Do the next steps only if the trouble goes on or returns.
@@ -467,7 +468,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   empty-voter:
     - text: "Copy the old data of {nodes} to a safe place, if it still exists. Perhaps some confirmed writes are only there."
       reason: "{node} voted for {peer} with an empty log. So the cluster can lack keys, even if all nodes are healthy. The old data of any voter except {peer} can have these keys. Look for {node}'s old data under another `--data-dir`, or on a disk that isn't mounted. Don't restart {node} with this data: it can conflict with the leader's log."
-    - text: If all nodes are running, stop the clients for a moment. Write one test key, and check that the nodes have the same hash.
+    - text: When all nodes are running, stop the clients for a moment. Write one test key, and check that the nodes have the same hash.
       wipes: true
       command: *test-hashes
       reason: If a node has lost only its WAL, it keeps its database, and can skip new entries. If the hashes stay different, keep the clients stopped, and copy each data directory. Then find the best database with `raftlab etcd databases`, and restore each node from it.
@@ -953,7 +954,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *forces-again
     - {<<: *same-hashes, text: "{?!was_alone}After the repair, check that all nodes have the same hash. Stop the clients for this check."}
   certificate-expired:
-    - text: Replace each certificate that has expired. Don't restart a running node until you have done this. The command below shows a certificate's dates.
+    - text: Find each expired certificate with the command below, and replace it. Don't restart a running node until you have done this.
       purpose: before-restarts
       command: openssl x509 -noout -dates -in PEER.crt
       reason: A restart closes the connections that still work. With kubeadm, `kubeadm certs renew all` replaces the certificates. If no certificate has expired, check the dates of the CA file and the clock of every node.
@@ -1156,7 +1157,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!is_new}If {node} has run before and nobody has removed it, its data is missing. Look for this data first. If you find it, correct `--data-dir` or the mount, and start {node}."
       risk: *empty-vote
       reason: "etcd logs this error only if it finds no WAL. If the data is lost, wait for a majority. Then remove {node}, and add it again."
-    - text: "{?cannot_commit}{?!is_second_voter}Correct the address in {node}'s `--initial-cluster`: this flag must list {stored_url}. Then start {node}."
+    - text: "{?cannot_commit}{?!is_second_voter}If {node} can use the address {stored_url}, put it into {node}'s `--initial-cluster`. Then start {node}."
       reason: "Also put {stored_url} into {node}'s `--initial-advertise-peer-urls` and `--listen-peer-urls`, unless this address belongs to another node. Does {stored_url} have a typing mistake, so that no node can use it? You need a majority to correct it. So first start each other voter that is down, and then run `etcdctl member update`. Rebuild the cluster only if you can't get a majority."
     - text: "{?cannot_commit}{?is_second_voter}Check whether {stored_url} is the right address. If it is, put it into {node}'s `--initial-cluster`. Then start {node}."
       reason: "Also put {stored_url} into {node}'s `--initial-advertise-peer-urls` and `--listen-peer-urls`, unless this address belongs to another node."
@@ -1165,7 +1166,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &copy-urls
       text: "{?enough}List the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`."
       command: etcdctl member list -w table
-      reason: "A line without a name shows a node that was added, but has never joined. Perhaps this node is {node}. Run `etcdctl member add` only if no line belongs to {node}."
+      reason: "A line without a name shows a node that was added, but has never joined. Perhaps this node is {node}. Run `etcdctl member add` only if no line belongs to {node}. If its peer URL has a typing mistake, first run `etcdctl member update ID --peer-urls=RIGHT_URL`."
     - <<: *copy-urls
       text: "{?cannot_commit}If {node} still can't start, list the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`. Without a majority, the command can fail."
     - text: "{?unequal}Check that `--initial-cluster` lists no removed node, and that each node has a different name there."
@@ -1396,14 +1397,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {<<: *keep-address, text: "{?!corrected}{?enough}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL.", is_fallback: true}
     - text: "{?!new_address}Compare {node}'s `--listen-peer-urls` with {node}'s peer URL in the output of this command."
       command: etcdctl member list -w table
-      reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall, a proxy, or another machine with the same IP address.
+      reason: If the node has moved, run `etcdctl member update ID --peer-urls=NEW_URL`. If the addresses match, look for a firewall, a proxy, or another machine with the same IP address.
     - text: "{?still_searches}{?!new_address}If no node leads, `member update` fails. In that case, let each node listen at the peer URL that the cluster has stored."
   snapshot-fails:
     - text: "Check whether {node} answers now, and whether its `RAFT INDEX` is close to the leader's."
       command: etcdctl endpoint status --cluster -w table
       reason: "Until {node} gets a snapshot, it can't confirm new entries. Don't stop or defragment another node in this time."
     - text: "{?cannot_connect}Check that {node} is running, and that it listens at the address in the error."
-      reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall, a proxy, or another machine with the same IP address.
+      reason: If the node has moved, run `etcdctl member update ID --peer-urls=NEW_URL`. If the addresses match, look for a firewall, a proxy, or another machine with the same IP address.
     - text: "{?!cannot_connect}Look for a proxy or a firewall that ends large transfers to {node}. Also check the bandwidth, and {node}'s disk."
       reason: "The errors `connection reset` and `unexpected EOF` mean that the connection ended too early."
   snapshot-slow:

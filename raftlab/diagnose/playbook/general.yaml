@@ -160,9 +160,11 @@ advice:
     - {text: "Check that {silent_old_voters} <silent_old_voters:is|are> running. If a node has stopped, start it with its old data.", starts: [voters]}
     - text: "If {new_voter} has never run, start it with `--initial-cluster-state=existing`."
       reason: "Somebody added node {new_voter} at {added.time}. The files show no successful connection to this node."
-    - text: "{silent_node} didn't answer. If it is running and not paused, test the connection from {node} to {silent_node}."
+    - &test-silent
+      text: "{?!back}{silent_node} didn't answer. If it is running and not paused, test the connection from {node} to {silent_node}."
       command: *connect
       reason: "Run this command on the machine of {node}. Then test the other direction, and the connections to the other nodes."
+    - {<<: *test-silent, text: "{?back}If {silent_node} was running and not paused at that time, test the connection from {node} to {silent_node}."}
     - {<<: *network, text: "{?!silent_node}Test the connections between {node} and the other nodes, in both directions."}
   unreachable: &unreachable
     - text: "{?tls}Compare the certificates and the TLS settings of both nodes."

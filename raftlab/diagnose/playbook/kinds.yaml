@@ -323,7 +323,7 @@ no-space:
   about: cluster
   add: [add_full_database, add_end_of_alarm]
   headline: ["The database was full (NOSPACE) on {low_limit}, which had a lower size limit than other nodes.", "{?defragmented}The database became full (NOSPACE). The NOSPACE alarm stayed on after a defragmentation.", "The database was full (NOSPACE)."]
-  effect: ["{?can_be_split}At {time}, the cluster of {first} refuses writes.", "Nobody could write from {time} to {back.time}.", "{?limit}etcd refuses writes from {time} on.", "{?owner}etcd refuses writes from {time} on.", "etcd refuses writes at {time}. This can have begun earlier."]
+  effect: ["{?can_be_split}At {time}, the cluster of {first} refuses writes.", "{?limit}Nobody could write from {time} to {back.time}.", "{?owner}Nobody could write from {time} to {back.time}.", "Nobody could write until {back.time}. This began at {time} or earlier.", "{?limit}etcd refuses writes from {time} on.", "{?owner}etcd refuses writes from {time} on.", "etcd refuses writes at {time}. This can have begun earlier."]
   steps:
     first: ["The database of {first} reaches its limit of {limit}. etcd then turns on an alarm.", "The database of {owner} reaches its limit.", "{first} reports a full database, but doesn't say on which node."]
     back: *disarmed
