@@ -54,7 +54,7 @@ class EtcdQuota(Board, frozen=True):
             (tr("  old values"), self.old, 1),
             (tr("  empty space"), self.free, 1),
         )
-        rows = [(Box(name), Box(f"{size} MB", "bar", colour, size / self.quota)) for name, size, colour in bars]
+        rows = [(Box(name), Box(f"{size} MB", "bar", colour, min(1, size / self.quota))) for name, size, colour in bars]
         alarm = Box(tr("on: etcd refuses new values"), "bad") if self.alarm else Box(tr("off"))
         return Sheet(self.sentence, rows=(*rows, (Box(tr("alarm")), alarm)))
 

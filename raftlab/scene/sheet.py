@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 
 Look = Literal["plain", "muted", "strong", "bad", "filled", "dashed", "node", "bar"]
 SHAPE_LOOKS = ("filled", "dashed", "node")
+BREAK_MARK = "//"
 
 
 class Box(Struct, frozen=True):
@@ -29,6 +30,7 @@ class Box(Struct, frozen=True):
     With the look "filled" or "dashed", the cell looks like a log entry of the term `colour`.
     With the look "node", the cell is round, like a node.
     With the look "bar", it shows a bar and then its text. `part` is the bar's length, from 0 to 1.
+    If `part` is higher, the bar is too long for its scale, and gets a `BREAK_MARK`.
     `start` is the length of the gap before the bar.
     With `starts_with_term`, the text has the form "term 2: y=5". The site shows the term above the command.
     If the terminal has no room for `text`, it shows `short_text`, unless that is empty.

@@ -68,7 +68,7 @@ class Table(Struct, frozen=True):
         rows = [(Box(name), *row) for name, row in zip(names, make(self, timeline, position), strict=True)]
         if self.kind in _IN_ONE_ROW and (not heading or self.kind == "commits"):  # Commit indexes have no bars.
             parts = (it.text if it is _NO_LEASE else f"{name.text.partition(' ')[0]}: {it.text}" for name, it in rows)
-            numbers = Box("  ".join(parts), "strong")
+            numbers = Box("  ".join(dict.fromkeys(parts)), "strong")
             rows = [(numbers,) if heading else (Box(_IN_ONE_ROW[self.kind]), numbers)]
         titles = (title.format(nodes=listed(self.names)), *_COLUMNS.get(self.kind, ()))
         return ((), tuple(Box(it, "muted") for it in titles), *rows) if heading else tuple(rows)
@@ -176,7 +176,7 @@ def _times(
 
 def _time_bar(node: Node, time_us: int, full_us: int) -> Box:
     time_ms = round(time_us / 1000)
-    return Box(f"{time_ms} ms", "bar", node.current_term, min(1, time_us / full_us) if time_ms else 0)
+    return Box(f"{time_ms} ms", "bar", node.current_term, time_us / full_us if time_ms else 0)
 
 
 def _timers(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
@@ -200,6 +200,9 @@ def _clocks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
         return node.clock(timeline.time_of(at)) if node else 0
 
     cluster = timeline.state(position)
+    if cluster.nodes[table.names[0]].lease_broken:
+        yield from [(_NO_LEASE,)] * (len(table.names) + 1)
+        return
     sent_us = clock_us(position) - lease_age_us(cluster.nodes[table.names[0]], cluster)
     # A clock can change its speed, so look up what each clock showed when the heartbeat was sent.
     sent = bisect_left(range(position), sent_us, key=clock_us)
@@ -209,10 +212,7 @@ def _clocks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
         node, age_us = cluster.nodes[name], clock_us(position, name) - clock_us(sent, name)
         # A pause doesn't stop a node's clock.
         yield (Box(_DOWN, "muted") if node.status in (CRASHED, REMOVED) else _time_bar(node, age_us, full_us),)
-    if cluster.nodes[table.names[0]].lease_broken:
-        yield (_NO_LEASE,)
-    else:
-        yield (Box(f"{round(limit_us / 1000)} ms", "bar", part=limit_us / full_us),)
+    yield (Box(f"{round(limit_us / 1000)} ms", "bar", part=limit_us / full_us),)
 
 
 def _disks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:

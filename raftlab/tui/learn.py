@@ -212,7 +212,8 @@ class LearnScreen(Acting):
         if self.pause.swallow_key():
             return True
         if is_unread := self.has_unread_text:
-            self.action_scroll(max(1, self.query_one(ProsePane).size.height - 2))  # Labels can cover two rows.
+            pane = self.query_one(ProsePane)
+            pane.scroll_lines(max(1, pane.size.height - 2))  # Labels can cover two rows.
         return is_unread
 
     @property
@@ -317,6 +318,7 @@ class LearnScreen(Acting):
     def action_scroll(self, rows: int) -> None:
         if self.children:
             self.query_one(ProsePane).scroll_lines(rows)
+            self.query_one("#board", SheetView).scroll_rows(rows)
 
     # -- the board ----------------------------------------------------------------------------------------
 

@@ -10,44 +10,41 @@ from raftlab.language import tr
 if TYPE_CHECKING:
     from raftlab.tui.keys import KeyLine
 
-READING_S: Final = 1.0
-"""After a result has appeared, `enter` doesn't work for this time."""
-TAPPING_S: Final = 0.6
-"""Presses of `enter` that follow each other within this time make the pause longer."""
+DOUBLE_PRESS_S: Final = 0.4
+"""`enter` doesn't work for this time after a result has appeared, or after a press that came too early."""
 LONGEST_S: Final = 3.0
 """After this time, `enter` works again, even if the user still taps it."""
 
 
 class ReadingPause:
-    """A short pause in which `enter` and `n` don't work. The last line asks the user to read the text."""
+    """A short pause in which `enter` and `n` don't work. If a press comes too early, the last line says why."""
 
     def __init__(self, keys: KeyLine) -> None:
         self._keys = keys
         self._end_s = self._latest_s = 0.0
-
-    @property
-    def is_on(self) -> bool:
-        return monotonic() < self._end_s
+        self.is_shown = False
 
     def begin(self) -> None:
         now_s = monotonic()
-        self._end_s, self._latest_s = now_s + READING_S, now_s + LONGEST_S
-        self._show()
+        self._end_s, self._latest_s = now_s + DOUBLE_PRESS_S, now_s + LONGEST_S
 
     def end(self) -> None:
-        if self._end_s:
-            self._end_s = 0.0
+        self._end_s = 0.0
+        if self.is_shown:
             self._show()
 
     def swallow_key(self) -> bool:
         """During the pause, take a key press and make the pause longer. Return whether the press is taken."""
-        if not self.is_on:
+        if monotonic() >= self._end_s:
             return False
-        self._end_s = min(self._latest_s, max(self._end_s, monotonic() + TAPPING_S))
+        self._end_s = min(self._latest_s, monotonic() + DOUBLE_PRESS_S)
+        if not self.is_shown:
+            self._show()
         return True
 
     def _show(self) -> None:
         left_s = self._end_s - monotonic()
-        self._keys.say(tr("Take a moment to read.") if left_s > 0 else "")
-        if left_s > 0:
+        self.is_shown = left_s > 0
+        self._keys.say(tr("Take a moment to read.") if self.is_shown else "")
+        if self.is_shown:
             self._keys.set_timer(left_s, self._show)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.scene.cells import CellDrawing
-from raftlab.scene.cells.sheet import draw_sheet
+from raftlab.scene.cells.sheet import draw_sheet, hidden_rows
 from raftlab.scene.sheet import Sheet
 from raftlab.tui.cells import Cells
 from raftlab.tui.scene_view import LEAST
@@ -23,11 +23,18 @@ class SheetView(Cells):
 
     _sheet = Sheet()
     _scene: Scene | None = None
+    _first = 0  # The user has scrolled the table to this row.
 
     def show(self, sheet: Sheet, scene: Scene | None = None) -> None:
         """Show the table of `sheet`, and the nodes of `scene` above it."""
         if self.canvas is None or (sheet, scene) != (self._sheet, self._scene):
-            self._sheet, self._scene = sheet, scene
+            self._sheet, self._scene, self._first = sheet, scene, 0
+            self.redraw()
+
+    def scroll_rows(self, rows: int) -> None:
+        """Scroll a table that is too long, and has no cursor."""
+        if self.display:
+            self._first = max(0, min(self._first + rows, hidden_rows(self._sheet, *self.size)))
             self.redraw()
 
     def draw(self) -> Canvas:
@@ -36,7 +43,7 @@ class SheetView(Cells):
         if below < min(len(sheet.rows), LEAST_TABLE):
             below = 0 if sheet.cursor is None else height
         if self._scene is None or width < LEAST.width or height - below < LEAST.height:
-            return draw_sheet(sheet, width, height, self.palette, flat=self.ascii)
+            return draw_sheet(sheet, width, height, self.palette, flat=self.ascii, first=self._first)
         nodes = CellDrawing(width, height - below, self.theme_colours, self.colours, ascii=self.ascii)
         table = draw_sheet(Sheet(rows=sheet.rows, cursor=sheet.cursor), width, below, self.palette, flat=True)
         canvas = self.blank()

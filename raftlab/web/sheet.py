@@ -8,7 +8,7 @@ from functools import partial
 
 from raftlab.language import tr
 from raftlab.scene.colours import term_colour, term_line, text_on_term
-from raftlab.scene.sheet import SHAPE_LOOKS, Box, Sheet
+from raftlab.scene.sheet import BREAK_MARK, SHAPE_LOOKS, Box, Sheet
 from raftlab.web.elements import Child, Element, tag
 from raftlab.web.page import Browser
 
@@ -46,6 +46,7 @@ def _cells(row: tuple[Box, ...], columns: int, browser: Browser) -> Iterator[Ele
         yield tag(
             f"td.is-{box.look}",
             is_bar and box.part > 0 and tag("i.later" if box.start else "i", style=bar_style),
+            is_bar and box.part > 1 and tag("b", f"{BREAK_MARK} ", aria_hidden="true"),
             tag("span", (name + sign, tag("wbr"), value) if value and len(row) == 1 else text),
             role=column == 1 < len(row) and not is_shape and "rowheader",
             colspan=column == len(row) and not is_shape and columns - column + 1,

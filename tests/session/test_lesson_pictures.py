@@ -1707,13 +1707,14 @@ def test_the_bar_for_the_limit_of_a_lease_keeps_its_length() -> None:
 def test_a_small_table_names_no_limit_without_a_lease() -> None:
     list(results(show := at("reads", 10)))
 
-    assert show.tables()[0][1].text.endswith(" ms  no lease")
+    assert show.tables()[0][1].text == "no lease"
 
 
 def test_a_lease_has_no_limit_after_a_handover_begins() -> None:
     list(results(show := at("reads", 10)))
 
     assert [it.text for it in show.tables(headings=True)[-1]] == ["lease ends", "no lease"]
+    assert not any(box.look == "bar" for row in show.tables(headings=True) for box in row)
 
 
 def test_a_skipped_request_has_its_label_without_a_table_of_sessions() -> None:

@@ -1711,7 +1711,7 @@ def test_the_clock_of_a_paused_leader_runs_on_and_the_limit_of_its_lease_keeps_i
     tables = [Table("clocks", ("n1",)).rows(show.timeline, it.position, heading=True)[2:] for it in show.beats]
     clocks, limits = zip(*tables, strict=True)
     assert len({it[1].part for it in limits}) == 1
-    assert clocks[0][1].part < limits[0][1].part < clocks[-1][1].part <= 1
+    assert clocks[0][1].part < limits[0][1].part < 1 < clocks[-1][1].part
 
 
 def test_a_removed_node_keeps_its_label_during_the_next_change() -> None:
@@ -1760,3 +1760,58 @@ def test_a_task_lists_its_actions_only_if_the_window_has_keys_for_it(lesson: str
 
     told = " ".join(part for it in slides for part in (it.sheet.sentence, it.sheet.reason, *it.text))
     assert ("You can" in told) == has_keys
+
+
+def test_a_message_replaces_the_call_for_hands() -> None:
+    it = after_keys("reads", "lease", "")
+    while not it.view().scene.calls_for_hands:
+        it.press("pagedown")
+
+    it.press("c")
+
+    assert "Press a node's number first." in words_on(it.view())
+    assert "Hands up" not in words_on(it.view())
+
+
+def test_the_table_shows_a_waiting_request_while_its_entry_travels() -> None:
+    show = step_of("reads", "provoke").player.show
+    number = next(at for at, it in enumerate(show.beats) if it.sentence == "n1 commits `x=2`.")
+
+    words = words_on(LectureScreen(show.scene(number, show.reading_ms(number) + 100)))
+
+    assert "x=2 → n1 no answer" in words
+
+
+@pytest.mark.parametrize("keys", ["m 2 2", "1 r m 2 2"])
+def test_a_value_is_old_even_if_the_only_node_with_the_new_value_has_crashed(keys: str) -> None:
+    show = after_keys("reads", "new-leader", keys).player.show
+
+    assert next(it.reason for it in show.beats if it.kind == "read.answer").startswith("This value is old.")
+
+
+def test_a_voter_that_stays_as_a_learner_is_not_called_removed() -> None:
+    show = after_keys("single-server-changes", "own-term-first", "vote w end m 1 enter").player.show
+
+    assert next(it.sentence for it in show.beats if it.kind == "conf.new") == "n1 becomes a learner."
+
+
+def test_the_key_for_more_actions_has_the_name_of_its_only_action() -> None:
+    it = after_keys("single-server-changes", "own-term-first", "vote")
+    assert ("m", "change the membership") in it.view().keys
+
+    it.press("?")
+    assert ("m", "change the membership") in it.view().keys
+
+
+def test_a_bar_that_is_too_long_for_its_scale_has_a_break_mark() -> None:
+    it = after_keys("reads", "lease", "")
+    assert "//" not in words_on(it.view())
+
+    assert "//" in words_on(after_keys("reads", "lease", "1 z").view())
+
+
+def test_the_table_shows_no_answer_that_is_still_on_its_way() -> None:
+    show = step_of("reads", "old-answer").player.show
+    number = next(at for at, it in enumerate(show.beats) if it.sentence == "n1 answers Bob: `x=1`.")
+
+    assert "got 1" not in words_on(LectureScreen(show.scene(number, show.reading_ms(number) + 100)))

@@ -263,13 +263,13 @@ async def test_tapping_stops_at_the_result(monkeypatch: pytest.MonkeyPatch, ends
             screen._move(1000)
         while screen.show.is_playing:
             await pilot.press("enter")
-        for _ in range(5):
-            now_s += 0.5
+        for _ in range(9):
+            now_s += 0.3
             await pilot.press(key)
 
         assert (screen.play.index, screen.show.is_playing) == (0, False)
 
-        now_s += 0.5  # After 3 seconds, even a tap goes on.
+        now_s += 0.35  # After 3 seconds, even a tap goes on.
         await pilot.press("enter")
 
         assert screen.play.index == 1

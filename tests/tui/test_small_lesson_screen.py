@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from raftlab.core.commands import Crash, Partition, Propose, Restart, SetTimer
+from raftlab.core.commands import Crash, Partition, Propose, Restart, SetClock, SetTimer
 from raftlab.scene.cells.canvas import CROWN
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.cells import REVERSE
@@ -817,3 +817,63 @@ async def test_a_leader_with_the_wrong_rule_does_not_wait_for_its_own_term() -> 
 async def test_a_short_transaction_with_a_lease_shows_that_it_had_a_condition(size: tuple[int, int]) -> None:
     async with showing(lambda: screen_at("uses", 7), size) as (app, _):
         assert picture_on(app).count("✓lock=alice") + picture_on(app).count("if lock") == 3
+
+
+@pytest.mark.parametrize(("down", "up"), [("down down down", "up up up"), ("pagedown pagedown", "pageup")])
+async def test_a_long_table_scrolls_to_its_last_row_and_back(
+    monkeypatch: pytest.MonkeyPatch, down: str, up: str
+) -> None:
+    monkeypatch.setattr("raftlab.tutor.exam._judgement", lambda _: "A good result is 14 or more.")
+    last_step = len(open_lesson("final-exam")[0].steps)
+    async with showing(lambda: screen_at("final-exam", last_step), SMALL) as (app, pilot):
+        first = words_in(app, "#board")
+        assert "↓ 2 more" in first
+
+        await pilot.press(*down.split())
+        assert "Lesson 24" in words_in(app, "#board")
+
+        await pilot.press(*up.split())
+        assert words_in(app, "#board") == first
+
+
+async def test_the_words_of_a_majority_bar_leave_the_line_of_a_partition_whole() -> None:
+    screen, lines = screen_at("exactly-once", 3), set[str]()
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        await pilot.press("s")
+        while screen.show.is_playing:
+            screen._move(1500)
+            lines |= {it[:5] for it in words_in(app, "#cluster0").splitlines() if "no connection" in it}
+
+    assert lines == {"  ━━━"}
+
+
+async def test_enter_after_a_wrong_answer_asks_for_a_new_choice() -> None:
+    screen = screen_at("figure-7", 7)
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        await pilot.press("1", "enter", "enter")
+
+        assert "Choose an answer first" in words_on(app)
+        assert "Not yet." in words_on(app)
+        assert screen.play.tries == 1
+
+
+async def test_enter_works_half_a_second_after_a_result(monkeypatch: pytest.MonkeyPatch) -> None:
+    now_s = 0.0
+    monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
+    screen = screen_at("partition-recovery", 8)
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        await pilot.press("2", "enter")
+        assert "enter next step" in words_in(app, "#keys")
+
+        now_s = 0.5
+        await pilot.press("enter")
+        assert screen.play.index == 8
+
+
+async def test_a_bar_that_is_too_long_for_its_scale_has_a_break_mark() -> None:
+    screen = screen_at("reads", 9)
+    async with showing(lambda: screen, WIDE) as (app, pilot):
+        screen.give(SetClock("n2", 2_000_000))
+        await pilot.press("n", "space", "n")
+
+        assert "//" in words_in(app, "#tables")

@@ -44,9 +44,13 @@ def paint_bars(painting: Painting) -> None:
 
 
 def _paint_neighbours(painting: Painting, bars: list[Bar], ys: list[int], *, has_title: bool) -> None:
-    """Draw bars with one title above and one label below. Without room below, the label replaces the title."""
+    """Draw bars with one title above and one label below. Without room below, the label replaces the title.
+
+    The line of a partition has no room for a title. It gets a label only if the label has no other place.
+    """
     above, below = ys[0] - 1 - painting.places.edge, ys[-1] + 1 + painting.places.edge
-    fits = below <= painting.places.bottom
+    has_title = has_title and above not in painting.places.cuts
+    fits = below <= painting.places.bottom and not (has_title and below in painting.places.cuts)
     for bar, y in zip(bars, ys, strict=True):
         _paint_bar(painting, bar, y, bar.title if has_title and fits and y == ys[0] else "")
     if label := _label(bars, -1 if fits else 0, painting.places.bar):

@@ -9,27 +9,52 @@ from raftlab.language import tr
 from raftlab.scene.cells.canvas import BOLD, Canvas
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import MARGIN, ROOMY
-from raftlab.scene.sheet import SHAPE_LOOKS
+from raftlab.scene.sheet import BREAK_MARK, SHAPE_LOOKS
 
 if TYPE_CHECKING:
     from raftlab.scene.cells.palette import Palette
     from raftlab.scene.sheet import Box, Rows, Sheet
 
 
-def draw_sheet(sheet: Sheet, width: int, height: int, palette: Palette, *, flat: bool = False) -> Canvas:
-    """Return a canvas with the texts and the table of a sheet. With `flat`, all shapes are one line high."""
+def draw_sheet(
+    sheet: Sheet, width: int, height: int, palette: Palette, *, flat: bool = False, first: int = 0
+) -> Canvas:
+    """Return a canvas with the texts and the table of a sheet. With `flat`, all shapes are one line high.
+
+    A long table without a cursor begins with the row `first`.
+    """
     canvas = Canvas(width, height, palette)
-    top = 0
-    for text, ink, style in ((sheet.sentence, palette.ink, BOLD), (sheet.reason, palette.muted, 0)):
-        for line in wrap(text.replace("`", ""), max(1, width - 2 * MARGIN), break_on_hyphens=False):
-            canvas.text(MARGIN, top, line, ink, style=style)
-            top += 1
-    if top:
+    sentence, reason, top = _caption(sheet, width, height)
+    for y, line in enumerate(sentence):
+        canvas.text(MARGIN, y, line, palette.ink, style=BOLD)
+    for y, line in enumerate(reason, len(sentence)):
+        canvas.text(MARGIN, y, line, palette.muted)
+    _Table(canvas, palette, sheet.rows).draw(top, sheet.cursor, first, flat=flat)
+    return canvas
+
+
+def hidden_rows(sheet: Sheet, width: int, height: int) -> int:
+    """Return how many rows of a sheet's table have no room."""
+    *_, top = _caption(sheet, width, height)
+    return len(sheet.rows) - _shown_rows(len(sheet.rows), height - top)
+
+
+def _shown_rows(count: int, lines: int) -> int:
+    """Return how many of `count` rows fit. If some rows are hidden, the last line says so."""
+    return count if count <= lines else max(1, lines - 1)
+
+
+def _caption(sheet: Sheet, width: int, height: int) -> tuple[list[str], list[str], int]:
+    """Return the lines of the sentence, the lines of the reason, and the y of the table below them."""
+    sentence, reason = (
+        wrap(it.replace("`", ""), max(1, width - 2 * MARGIN), break_on_hyphens=False)
+        for it in (sheet.sentence, sheet.reason)
+    )
+    if top := len(sentence) + len(reason):
         # This minimum keeps the table in the same place when the texts above it change. A long table moves up.
         least = 4 if sheet.cursor is not None else min(4 if height >= ROOMY else 3, height - len(sheet.rows))
         top = max(top, least)
-    _Table(canvas, palette, sheet.rows).draw(top, sheet.cursor, flat=flat)
-    return canvas
+    return sentence, reason, top
 
 
 class _Table:
@@ -45,16 +70,15 @@ class _Table:
                     self.widths[column] = max(self.widths[column], cells(box.text) + around)
         self.bar_words = max((cells(box.text) for row in rows for box in row if box.look == "bar"), default=0)
 
-    def draw(self, top: int, cursor: int | None, *, flat: bool) -> None:
-        """Paint the rows around the cursor, until there is no more room."""
+    def draw(self, top: int, cursor: int | None, first: int, *, flat: bool) -> None:
+        """Paint the rows around the cursor, or else from the row `first` on, until there is no more room."""
         canvas, room = self.canvas, self.canvas.height - top
         heights = [3 if any(box.look in (*SHAPE_LOOKS, "bar") for box in row) else 1 for row in self.rows]
         if flat or sum(heights) > room:
             # We keep a gap between bars if we can, because bars that touch look like one shape.
             heights = [2 if self.bar_words and 2 * len(heights) <= room else 1] * len(heights)
-        if len(heights) > room:
-            room = max(1, room - 1)
-        first = max(0, min((cursor or 0) - room // 2, len(heights) - room))
+        room = _shown_rows(len(heights), room)
+        first = max(0, min(first if cursor is None else cursor - room // 2, len(heights) - room))
         for number, row in enumerate(self.rows[first : first + room], first):
             x, y = MARGIN, top + heights[number] // 2
             if number == cursor:
@@ -92,6 +116,8 @@ class _Table:
                 canvas.text(x, y, "━" * length, palette.lines[colour])
             else:
                 canvas.block(x, y, length, palette.fills[colour], high=high)
+            if box.part > 1:
+                canvas.text(x + length * 5 // 6, y, BREAK_MARK, palette.ink, palette.ground, BOLD)
             x += length + 1
         if box.look in SHAPE_LOOKS:
             x += (width - cells(box.text)) // 2

@@ -146,7 +146,7 @@ class LectureDrawing:
         # A message is in the bottom line. If keys are there, it replaces the reason, but no rule and no slide's text.
         keeps_text = view.is_rule or any(it.key.startswith("text ") for it in frame.still)
         if view.message and not (keeps_text and view.keys):
-            hidden, y = (("reason",), 172) if view.keys else (("beat", "clock"), 1051)
+            hidden, y = (("reason",), 172) if view.keys else (("beat", "clock", "reason hands"), 1051)  # not translated
             moving = [shape for shape in moving if not shape.key.startswith(hidden)]
             size = size_to_fit(view.message, 38, TEXT_WIDTH)
             moving.append(Text("message", 1, MARGIN, y, view.message, size, self.theme.ink))

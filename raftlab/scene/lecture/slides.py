@@ -11,7 +11,7 @@ from raftlab.core.model import CRASHED
 from raftlab.core.widths import words_to_read
 from raftlab.scene.reach import has_majority
 from raftlab.scene.scene import Flying, Scene
-from raftlab.scene.sheet import Sheet, SheetShow
+from raftlab.scene.sheet import Rows, Sheet, SheetShow
 from raftlab.scene.show import WORD_MS
 from raftlab.scene.tables import Table, of_each_node
 
@@ -50,6 +50,7 @@ class Slide(Struct, frozen=True):
         is_still: If true, the slide doesn't continue the animation of the slide before.
         is_inside_step: If true, the picture shows only the first part of a node's step.
         tables: The sheet's rows and the `values` come from these tables.
+        early_rows: The table has these rows while the nodes move. Without them, it keeps the previous slide's rows.
     """
 
     sheet: Sheet
@@ -69,6 +70,7 @@ class Slide(Struct, frozen=True):
     earlier: str = ""
     values: Values | None = None
     tables: tuple[Table, ...] = ()
+    early_rows: Rows = ()
 
 
 def with_tables(slide: Slide, timeline: Timeline, position: int, *, has_room_for_values: bool) -> Slide:
@@ -147,6 +149,7 @@ class SlideShow(SheetShow):
         if self._goes_on(number) and at_ms < self.result_ms(number, by_key=by_key):
             before = self.sheets[number - 1]
             if len(before.rows) == len(slide.sheet.rows):  # The nodes must show the result first, and then the table.
+                before = replace(before, rows=slide.early_rows or before.rows)
                 slide = replace(slide, sheet=before, values=slide.values and self.slides[number - 1].values)
         scene = super().scene(number, at_ms, by_key=by_key, **answer)
         if slide.answered:

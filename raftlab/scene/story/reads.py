@@ -15,6 +15,7 @@ from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import ClientBeat, EntryBeat, Exchange, Read, WaitingEntries
 
 if TYPE_CHECKING:
+    from raftlab.core.machine import Machine
     from raftlab.core.model import Cluster
     from raftlab.scene.story.beat import Beat
     from raftlab.scene.story.walk import Handlers, Walk
@@ -37,6 +38,7 @@ class Reads:
         self._asked: dict[tuple[str, int], e.ClientAsked] = {}  # the last try of each read
         self._newest: dict[tuple[str, int], _Newest] = {}  # the data at the first try of each read
         self._stuck: dict[str, list[Read]] = defaultdict(list)  # the beats from `wait_in_vain`, by the read's context
+        self._before_crash: dict[int, Machine] = {}  # the data that a node loses, by the position of its crash
         self.handlers: Handlers = {
             e.ClientAsked: self.ask,
             e.ReadStarted: self.start,
@@ -60,9 +62,18 @@ class Reads:
             label=f"{key}?", draft=Draft(text),
         )  # fmt: skip
         walk.note(beat)
-        newest = max((node.machine for node in walk.cluster.nodes.values()), key=lambda it: it.revision)
+        newest = self._newest_machine()
         self._newest.setdefault((event.client, event.sequence), _Newest(newest.revision, newest.value(key)))
         self._asked[event.client, event.sequence] = event
+
+    def _newest_machine(self) -> Machine:
+        """Return the newest data that any node has had. Perhaps the only node with this data has crashed."""
+        walk = self.walk
+        for at in walk.timeline.postings("NodeCrashed") if walk.timeline.header.is_simulation else ():
+            if at < walk.position and at not in self._before_crash:
+                self._before_crash[at] = walk.timeline.state(at - 1).nodes[str(walk.timeline.event(at).node)].machine
+        machines = (*(node.machine for node in walk.cluster.nodes.values()), *self._before_crash.values())
+        return max(machines, key=lambda it: it.revision)
 
     def start(self, event: e.ReadStarted) -> None:
         """Add a beat if a read begins: a leader checks that it still leads, or a follower asks for the commit index."""

@@ -239,7 +239,7 @@ class LessonControls:
         if not self.is_open:
             self._next_step()
         elif play.choices:
-            if self.choice < 0:
+            if self.choice < 0 or play.verdict is not None:  # A new choice removes the verdict on a wrong one.
                 self.message = tr("Choose an answer first (`1`, `2`, …).")
             else:
                 self.answer(play.choices[self.choice].name)

@@ -332,6 +332,11 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
         Sheet(beat.sentence, beat.reason, act=act), title, moment, beat, lead_in=story.lead_in(number), tables=tables
     )
     slide = replace(slide, is_inside_step=story.is_inside_step(number))
+    before = result_position(story, number - 1) if number else play.start.positions[cluster]
+    asked = [at for at in story.timeline.postings("ClientAsked") if before < at <= min(beat.position, pictured)]
+    if asked and any(it.kind == "clients" for it in tables):  # The table must show the request while it travels.
+        early = with_tables(slide, story.timeline, asked[-1], has_room_for_values=has_room)
+        slide = replace(slide, early_rows=early.sheet.rows)
     return with_tables(slide, story.timeline, pictured, has_room_for_values=has_room)
 
 

@@ -12,6 +12,7 @@ from raftlab.scene.lecture.screens import Key
 from raftlab.scene.reach import has_majority, longer_logs, members, sides
 from raftlab.scene.story.after_action import waits_for_new_entry
 from raftlab.scene.story.status import why_request_waits
+from raftlab.session.actions import ACTIONS
 from raftlab.session.presenter.keys import (
     COMMAND_HINTS,
     CRASH,
@@ -164,7 +165,13 @@ class Offers:
     def allowed(self, hints: Iterable[Key]) -> tuple[Key, ...]:
         """Return each hint once, without the commands that an open task doesn't allow."""
         hidden = {*self._forbidden(), *(() if self.more_commands() else MORE[:1])}
-        return tuple(it for it in dict.fromkeys(hints) if it[0] not in hidden)
+        return tuple(self._named(it) for it in dict.fromkeys(hints) if it[0] not in hidden)
+
+    def _named(self, hint: Key) -> Key:
+        """Return the hint. If its key is `m`, and offers only one action, name this action."""
+        words = self.more_commands() if hint == MORE else []
+        labels = [it.label for it in ACTIONS.values() if it.word in words]
+        return (hint[0], labels[0]) if len(labels) == 1 else hint
 
     def refusal(self, key: str) -> str:
         """If the key gives a command that an open task doesn't allow, return a sentence that says so."""
@@ -262,7 +269,8 @@ class Offers:
         own = dict.fromkeys(hint for word, hint in COMMAND_HINTS.items() if word in task.allowed and player.can_act)
         if not (own and has_keys_for(task)):
             return (go_on,)
-        return (*own, go_on) if own.keys() == {MORE} else (self.digits_hint(), *own, go_on)
+        hints = (*map(self._named, own), go_on)
+        return hints if own.keys() == {MORE} else (self.digits_hint(), *hints)
 
     def hints_without_majority(self) -> tuple[Key, ...]:
         """Return the keys that can bring a majority back, and what the next PageDown will do."""

@@ -112,7 +112,7 @@ class Members:
         earlier = walk.noted("conf.new", ConfigEntry)
         if any((it.index, it.entry_term, it.voters) == (index, term, new) for it in earlier):
             return  # In etcd, the next leader can apply the same entry later.
-        change, result = _what_changes(name, old, new), tr("The cluster has only 1 voter now.")
+        change, result = _what_changes(name, old, event.config), tr("The cluster has only 1 voter now.")
         if len(new) > 1:
             result = tr("A majority now needs {need} of {total} voters.", need=majority(len(new)), total=len(new))
         draft = Draft(change, result)
@@ -191,8 +191,9 @@ def _has_two_lists(config: Config) -> bool:
     return bool(config.outgoing) and set(config.outgoing) != set(config.voters)
 
 
-def _what_changes(leader: str, old: Sequence[str], new: Sequence[str]) -> str:
+def _what_changes(leader: str, old: Sequence[str], config: Config) -> str:
     """Return a sentence that says how the leader's list of voters changes, or "" if it stays the same."""
+    new = config.voters
     added, removed = [name for name in new if name not in old], [name for name in old if name not in new]
     if added and removed:
         return tr("{node}'s list of voters is now: {nodes}.", node=leader, nodes=list_or_count(new, NAMED_VOTERS))
@@ -203,6 +204,10 @@ def _what_changes(leader: str, old: Sequence[str], new: Sequence[str]) -> str:
             len(added),
             node=leader,
             nodes=list_or_count(added),
+        )
+    if removed and set(removed) <= set(config.learners):
+        return tr_count(
+            "{nodes} becomes a learner.", "{nodes} become learners.", len(removed), nodes=list_or_count(removed)
         )
     if removed == [leader]:
         return tr("{node} removes itself from its list of voters.", node=leader)
