@@ -135,7 +135,8 @@ def test_expired_certificates_show_the_restarts_that_lost_the_majority(tmp_path:
         "c restarts.",
     ]
     assert main.do_first[0].text.startswith(
-        "Find each expired certificate with the command below, and replace it. Don't restart a running node until you have done this."
+        "Find each expired certificate with the command below, and replace it. "
+        "Don't restart a running node until you have done this."
     )
 
 
