@@ -886,7 +886,7 @@ def test_a_task_that_needs_a_test_asks_for_an_entry() -> None:
 
 def test_the_refusal_of_an_early_membership_change_stays_on_the_screen() -> None:
     controls = LessonControls(at("single-server-changes", 9).play, lambda: None)
-    remove, _, add = controls.play.step.solution
+    remove, *_, add = controls.play.step.solution
 
     controls.give(remove.command)
     controls.give(add.command)

@@ -978,9 +978,10 @@ def test_a_task_goes_on_after_a_new_leader_has_refused_a_change() -> None:
 
 def test_a_membership_change_without_a_beat_is_committed_before_the_next_change() -> None:
     show = LessonShow(LessonPlay(*open_lesson("single-server-changes"), Progress(), "exam-replace"))
+    changes = ((("n1", "n2"), ("n4",)), (("n1", "n2"), ()), (("n1", "n2", "n4"), ()))
 
-    for voters, learners in ((("n1", "n2"), ("n4",)), (("n1", "n2"), ()), (("n1", "n2", "n4"), ())):
-        show.do(ChangeMembers(voters, learners))
+    for command in (Restart("n4"), *(ChangeMembers(*it) for it in changes)):
+        show.do(command)
         told(show)
 
     assert show.play.verdict is not None
@@ -1001,9 +1002,16 @@ def test_no_term_looks_like_a_commit_index(step: str) -> None:
         (
             "single-server-changes",
             "exam-replace",
-            [ChangeMembers(("n1", "n2"), ("n3", "n4")), ChangeMembers(("n1", "n2", "n4"), ("n3",))],
+            [ChangeMembers(("n1", "n2"), ("n3", "n4")), Restart("n4"), ChangeMembers(("n1", "n2", "n4"), ("n3",))],
             "still-learner",
         ),
+        (
+            "single-server-changes",
+            "exam-replace",
+            [ChangeMembers(("n1", "n2"), ("n4",)), ChangeMembers(("n1", "n2", "n4"), ())],
+            "no-log",
+        ),
+        ("single-server-changes", "exam-replace", [ChangeMembers(("n1", "n2", "n3", "n4"), ())], "added-first"),
         (
             "single-server-changes",
             "own-term-first",

@@ -136,11 +136,10 @@ def test_only_these_sentences_of_the_lessons_are_left_out() -> None:
     assert {it for text in texts for it in sentences_of(text) if not plain(it) and it[0] != "("} <= {
         'Press "Watch" (`enter`).',
         'First press "Cut the network" (`/`).',
-        'When you change n3 (`m`), choose "not in the cluster".',
         'You can watch the run again: press "Back" (`b`), and then "Watch again" (`t`).',
         'On a small screen, "term 1" becomes `t1`.',
         'On a small screen, "term 1" becomes `t1` or `1`.',
-        "On a small screen, you can see the word `joint` instead.",
+        "On a small screen, the box of entry 2 says `joint`.",
         'On a small screen, its label is `(n4)`: the brackets mean "no vote".',
     }
 
@@ -518,7 +517,7 @@ def test_the_many_keys_of_a_task_dont_hide_its_goal() -> None:
         ("a-real-outage", "the-line", "Goal:", "received a MsgAppResp message with higher term"),
         ("a-real-outage", "unknown", "Goal:", "slow fdatasync"),
         ("exactly-once", "exam-bob", "With this condition", "`x` would stay 6"),
-        ("vote-rule", "exam-early-election", "After the commit", "only n1 has"),
+        ("vote-rule", "exam-early-election", "We go back to term 2", "only n1 has"),
         ("vote-rule", "exam-count-votes", "Nodes c and g", "longer"),
         ("etcd-from-zero", "why-alone", "At first", "`shop-2`"),
         ("etcd-from-zero", "member-add", "The answer is", "with the old list of voters"),
@@ -1728,7 +1727,7 @@ def test_a_followers_request_for_the_commit_index_stays_in_the_picture() -> None
 
 
 def test_a_list_in_the_middle_of_a_lesson_has_the_title_of_its_cluster() -> None:
-    assert first_scene("single-server-changes", "two-majorities").sentence == "Any change is allowed"
+    assert first_scene("reads", "provoke").sentence == "Your turn"
 
 
 @pytest.mark.parametrize(
