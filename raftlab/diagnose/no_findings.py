@@ -74,8 +74,9 @@ def _before_the_files(history: ClusterHistory) -> str:
     starts = [it for it in firsts if it and not history.last_with_leader(it.node, it.at_us)]
     if not history.is_etcd or len(starts) < len(history.files):
         return ""
-    if all(it.has_no_data for it in starts):
-        return _NEW_CLUSTER
+    if all(it.has_no_data for it in starts):  # A node that joins an older cluster first follows its leader.
+        win = history.first("leads")
+        return _NEW_CLUSTER if win and not history.last_with_leader(win.node, win.at_us - 1) else ""
     return _OLD_ALARM if all(it.term for it in starts) else ""
 
 

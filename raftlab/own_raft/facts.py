@@ -93,8 +93,8 @@ class Facts:
         for node in sorted(self.running):
             if needs_snapshot(self.logs[node], leaders):
                 text = tr(
-                    "{leader} has a snapshot up to entry {index}, and {node} doesn't have this entry of {leader}. "
-                    "So {node} needs InstallSnapshot to catch up."
+                    "{leader} has a snapshot up to entry {index}, but in {node}'s log, this entry is missing or "
+                    "different. So {node} needs InstallSnapshot to catch up."
                 )
                 return text.format(node=node, leader=self.leader, index=leaders.snapshot_index)
         return ""

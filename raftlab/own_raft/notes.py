@@ -64,7 +64,7 @@ def notes_on(recording: Recording, trace: Imported) -> Iterator[str]:
     """Yield the notes for a recording, in reading order."""
     if unknown := recording.unknown_fields():
         yield tr(
-            "raftlab doesn't know {fields} in the recording, and ignores such fields. "
+            "raftlab ignores the fields that it doesn't know, such as {fields}. "
             "If a name is wrong, correct it: `raftlab guide own-raft` shows the right names.",
             fields=listed(f"`{it}`" for it in unknown[:_MOST_FIELDS]),
         )

@@ -41,7 +41,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "last-containers-with-higher-quota", "first-voter-waited-alone", "old-leader-meets-empty-cluster", "unreadable-wal-34",
 "last-containers-replaced-and-alone", "last-containers-hide-an-alarm", "restored-without-the-added-node",
 "late-leader-is-removed", "last-containers-alarm-removed", "last-containers-damaged-34",
-"last-containers-majority-returns",
+"last-containers-majority-returns", "only-the-joiner",
 "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
@@ -74,6 +74,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("last-containers-alarm-removed", "This began at 19:31:49 or earlier", "Nobody could write from"),
         ("last-containers-damaged-34", "n3 fails to start", "logs this error again"),
         ("last-containers-majority-returns", "If n2 was running and not paused at that time", "If it is running"),
+        ("only-the-joiner", "n2 leads term", "new, empty cluster"),
         ("old-ca-on-one-node", "Then restart only n1.", "undo the change"),
         ("last-containers-with-old-ca", "n1 was cut off, probably because only n2 and n3 got a new CA", "n3's own CA"),
         ("first-voter-waited-alone", "n3 forced n1 and n2 to move to term 6", "without their data"),
@@ -536,6 +537,13 @@ def test_files_of_clusters_that_ignore_each_other_get_a_real_cluster_id(tmp_path
     partial("learner-alone", {"n2": 0}, tmp_path)
 
     assert "The cluster IDs are 727178" in CliRunner().invoke(main, ["diagnose", str(tmp_path)]).stdout
+
+
+def test_a_file_without_a_cluster_id_is_no_second_cluster(tmp_path: Path) -> None:
+    partial("full-cluster-loses-a-node", {"n1": 0, "n4": 175}, tmp_path)
+    (tmp_path / "n1.log").write_text("".join((tmp_path / "n1.log").read_text().splitlines(keepends=True)[:12]))
+
+    assert "different clusters" not in CliRunner().invoke(main, ["diagnose", str(tmp_path)]).stdout
 
 
 def test_a_copy_of_a_log_file_that_begins_with_an_unknown_flag_is_skipped(tmp_path: Path) -> None:

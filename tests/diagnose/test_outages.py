@@ -80,7 +80,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("majority-35", "From about 07:23:03 on, nobody could write for at least 9 s."),
         ("patch-35", "Do this first: If you didn't stop n1 and n2 yourself, find out who did"),
         ("corrupt-35", "1  07:25:01  n3 compares hashes (checksums) of the nodes' data, and finds a difference."),
-        ("patch-35", "04:39:04  n3 asks for votes, but finds no majority"),
+        ("patch-35", "04:39:04  n3 has no leader now, and finds no majority"),
         ("readd-35", "Do this first: Stop n3, and move its data directory to another place."),
         ("disarm-35", "Do this first: If each database is now below its limit"),
         ("listen-34", "n3 listened at 127.0.0.2:27263, but other nodes looked for it at 127.0.0.1:27263."),

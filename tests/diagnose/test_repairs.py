@@ -64,7 +64,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         (
             "emptyrestored-35",
             "Do this first: Somebody has restored all voters .* has the old keys",
-            "at once|lacks the old|(has|knows) no leader",
+            "at once|lacks the old|(has|knows) no leader(?! now)",
         ),
         ("emptymajority-35", "raftlab found no sign that this trouble has ended", "already repaired"),
         (

@@ -2019,9 +2019,12 @@ def test_a_note_says_that_snapshots_lack_their_term(path, field, has_note):
 
 
 def test_a_note_names_misspelt_fields(path):
-    path.write_text(recording(STORED).replace('"commit"', '"is_down": false, "befor": 0, "commit"'))
+    path.write_text(recording(f"{STORED}; a is_down=false; b befor=0 {'x' * 99}=1; b \x1b=1"))
 
-    assert any("doesn't know `is_down` and `befor`" in it for it in check(path).notes)
+    (note,) = (it for it in check(path).notes if "such as `is_down`, `befor`, `xxx" in it)
+
+    assert "x" * 31 not in note
+    assert "\x1b" not in note
 
 
 def test_a_leader_must_not_accept_entries_from_an_older_leader(path):

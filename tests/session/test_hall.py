@@ -130,6 +130,18 @@ def test_a_node_that_has_not_joined_cannot_be_chosen() -> None:
     assert "No node has the number 4." in words_on(after_keys("joint-consensus", "empty-node", "4").view())
 
 
+def test_a_new_node_does_not_break_the_label_of_a_lease() -> None:
+    assert "n4" in after_keys("reads", "lease", "m 4 a enter").player.state().nodes
+
+
+@pytest.mark.parametrize(
+    ("keys", "message"),
+    [("m 3 9", "No choice has the number 9."), (f"m 4 {'a ' * 7}", "You can't add another node now.")],
+)
+def test_a_key_without_an_effect_gets_an_answer(keys: str, message: str) -> None:
+    assert after_keys("reads", "prove-it", keys).reply.message == message
+
+
 def test_a_lecture_has_no_more_actions() -> None:
     it = Presenter(lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[1:2])
     it.press("?")

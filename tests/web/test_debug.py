@@ -284,9 +284,9 @@ def test_a_leader_is_down_when_its_log_file_ends_suddenly():
 
 def test_a_replaced_node_keeps_its_name_and_is_no_cause_of_a_lost_majority():
     reader = dropped(*(OUTAGES / "unpromoted-35").iterdir())
-    assert "n1 asks for votes, but finds no majority." in reader.view.text
+    assert "n1 has no leader now, and finds no majority." in reader.view.text
 
-    reader.use("n1 asks for votes, but finds no majority. n1.log.gz:126")
+    reader.use("n1 has no leader now, and finds no majority. n1.log.gz:126")
 
     assert "n3 (new ID) is not a voter" in reader.view.text
     assert [it for it in texts(reader, "small") if "sent no" in it] == ["as a result, n2 sent no messages"]

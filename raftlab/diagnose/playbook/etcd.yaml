@@ -1166,7 +1166,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &copy-urls
       text: "{?enough}List the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`."
       command: etcdctl member list -w table
-      reason: "A line without a name shows a node that was added, but has never joined. Perhaps this node is {node}. Run `etcdctl member add` only if no line belongs to {node}. If its peer URL has a typing mistake, first run `etcdctl member update ID --peer-urls=RIGHT_URL`."
+      reason: "A line without a name shows a node that was added, but has never joined. Perhaps this node is {node}. Run `etcdctl member add` only if no line belongs to {node}. If {node}'s line has a wrong peer URL, correct it before you start {node}: run `etcdctl member update ID --peer-urls=RIGHT_URL`."
     - <<: *copy-urls
       text: "{?cannot_commit}If {node} still can't start, list the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`. Without a majority, the command can fail."
     - text: "{?unequal}Check that `--initial-cluster` lists no removed node, and that each node has a different name there."

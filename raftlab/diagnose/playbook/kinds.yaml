@@ -1076,7 +1076,7 @@ majority-lost:
     first: ["{?first.is_new_start}{node} tries to start. So it was probably not running before. Without {down_first}, too few nodes are running.", "{?first.unseen}{node} stopped at this time or earlier. Without {down_first}, too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {down_first}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Without {down_first}, too few nodes are running.", "{?first.is_crash}{node} crashes. Without {down_first}, too few nodes are running.", "{first.observer} loses contact with {node}, which has probably stopped. Without {down_first}, too few nodes are running.", "{node} stops. Without {down_first}, too few nodes are running."]
     stop: ["{?stop.is_new_start}{stop} tries to start. So it was probably not running before.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop.observer} loses contact with {stop}, which has probably stopped.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
-    alone: ["{?runs_again}{alone} is running again, but finds no majority.", "{alone} asks for votes, but finds no majority."]
+    alone: ["{?runs_again}{alone} is running again, but finds no majority.", "{alone} has no leader now, and finds no majority."]
     back: ["{unblocked} is no longer blocked, and loads its data.", &seems-to-run "{?back.is_no_start}{back} seems to be running.", "{back} restarts."]
     last_node: &last-stop ["{?last_node.is_new_start}{last_node} tries to start. So it was probably not running before.", "{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.observer} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node.observer} loses contact with {last_node}, which has probably stopped.", "{last_node} stops."]
 needed-voter-removed:
@@ -1107,7 +1107,7 @@ slow-disk:
     - "A write to disk began at {time} and took {took}."
   steps:
     first_begins: "{node} begins a slow write to disk. The log file shows this write when it ends, at {first.time}."
-    alone: &finds-no-majority ["{?alone_led}{alone} steps down, because no majority answers.", "{alone} asks for votes, but finds no majority."]
+    alone: &finds-no-majority ["{?alone_led}{alone} steps down, because no majority answers.", "{alone} has no leader now, and finds no majority."]
     <<: &takeover
       new_leader: *leads
       election: &starts-election "{election} hears nothing from a leader, and starts an election."

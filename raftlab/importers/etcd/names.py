@@ -10,7 +10,7 @@ from raftlab.importers.fact import Stream
 
 DEFAULT_ID: Final = "8e9e05c52164694d"
 """An etcd node has this id if it was started or restored with the default peer URL and token."""
-ANOTHER: Final = "?"
+ANOTHER: Final = "another"
 """A file counts as part of this cluster if it shows that nodes of two clusters talk to each other."""
 
 _UNMATCHED: Final = re.compile(r"no match found for existing member \((\w+),")

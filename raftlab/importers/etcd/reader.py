@@ -71,11 +71,12 @@ def _check_one_cluster(names: Names) -> None:
         if file not in known and last not in left:  # If a node has left this cluster, its file links both.
             names.set_cluster(file, last)
     clusters: dict[str, list[str]] = {}
-    # The last of the linked clusters gives its id to all of them, and ANOTHER is no real id.
-    for cluster, files in sorted(names.clusters.items(), key=lambda it: it[0] != ANOTHER):
+    for cluster, files in names.clusters.items():
         linked = [it for it in clusters if set(clusters[it]).intersection(files)]
         linked_files = [file for it in linked for file in clusters.pop(it)]
-        clusters[cluster] = list(dict.fromkeys(linked_files + files))
+        real_id = linked[0] if cluster == ANOTHER and linked else cluster
+        clusters[real_id] = list(dict.fromkeys(linked_files + files))
+    clusters.pop(ANOTHER, None)  # Files without a real id can belong to any of the clusters.
     if len(clusters) < 2:
         return
     listing = "; ".join(

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Iterable
 from typing import Annotated, Any, Final
 
 import msgspec
 from msgspec import Meta, Struct
 
 from raftlab.core.errors import TraceError
+from raftlab.core.widths import cut
 from raftlab.importers.imported import FileReport
 from raftlab.importers.printable import printable
 from raftlab.importers.source import LINE_BYTES
@@ -19,6 +21,7 @@ from raftlab.language import stored, tr
 OTHER_OUTPUT: Final = stored("other output, such as your own print lines")
 _HIGHEST: Final = 1 << 53
 """JavaScript can't store all whole numbers above this one."""
+_LONGEST_NAME: Final = 30
 _Number = Annotated[int, Meta(ge=0, le=_HIGHEST)]
 _EXAMPLE: Final = '{"node":"S1","term":1,"role":"leader","vote":"S1","commit":0,"last":1,"log":[[1,1,"x=1"]]}'
 FIELD_HINTS: Final = {
@@ -101,10 +104,12 @@ def decode_lines(texts: list[bytes], report: FileReport) -> list[FileLine]:
     return lines
 
 
-def unknown_fields(text: bytes) -> list[str]:
-    """Return the names in a valid line that are no fields of `Line`."""
-    names = msgspec.json.decode(as_text(text), type=dict[str, msgspec.Raw])
-    return [printable(it) for it in names if it not in Line.__struct_fields__]
+def unknown_fields(texts: Iterable[bytes]) -> list[str]:
+    """Return the names in these valid lines that are no fields of `Line`. Shorten long names."""
+    decode, names = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode, dict[str, msgspec.Raw]()
+    for text in texts:
+        names |= decode(as_text(text))
+    return [cut(printable(it), _LONGEST_NAME) for it in names if it not in Line.__struct_fields__]
 
 
 def as_text(raw: bytes) -> str:

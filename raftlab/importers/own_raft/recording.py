@@ -70,9 +70,8 @@ class Recording(Struct, kw_only=True):
         return Doubt(state.node, rule, self.place(state))
 
     def unknown_fields(self) -> list[str]:
-        """Return the fields in the first line that raftlab doesn't know."""
-        first = self.states[0]
-        return unknown_fields(self.texts[first.file][first.line - 1])
+        """Return the names of the fields that raftlab doesn't know."""
+        return unknown_fields(self.texts[it.file][it.line - 1] for it in self.states)
 
     def has_only_starts(self) -> bool:
         """Return whether the lines show one cluster with no mistake, and only starts and crashes."""

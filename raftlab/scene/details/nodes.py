@@ -86,10 +86,12 @@ def with_leases(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
     def remark(node: Node, cluster: Cluster) -> str:
         oldest = min(cluster.leaders(), key=lambda it: it.current_term, default=None)
-        if node is oldest and node.lease_broken:
+        if node is not oldest:
+            return ""
+        if node.lease_broken:
             return tr("no lease")
         left_us = lease_length_us(cluster) - lease_age_us(node, cluster)
-        return tr("lease: {time} ms left", time=round(left_us / 1000)) if node is oldest and left_us > 0 else ""
+        return tr("lease: {time} ms left", time=round(left_us / 1000)) if left_us > 0 else ""
 
     return _with_remarks(act, timeline, remark)
 

@@ -270,7 +270,7 @@ class SlideDrawing(Drawing):
             places = replace(narrow(len(picture.columns)), top=area.top, bottom=area.bottom)
             if 2 < len(picture.columns) <= COLUMNS:  # This picture needs no room for messages, so one more entry fits.
                 places = replace(places, follower_x=250, log_x=342, columns=3)
-            # A phone's note about terms would touch the table.
+            # The narrow layout has a note about terms. Here this note would touch the table.
             all_shapes = Painting(self.theme, picture, picture, places).shapes()
             shapes = [it for it in all_shapes if it.key != "about terms"]  # not translated
             key = f"cluster {place} "  # not translated

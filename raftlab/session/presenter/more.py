@@ -43,6 +43,10 @@ class MoreActions(Layer):
 
     def ask(self, question: Question) -> None:
         assert isinstance(question, Choice | Membership)  # No action that we offer needs a typed text.
+        options = question.options if isinstance(question, Choice) else ()
+        if options and not any(it.possible for it in options):
+            self.refused(tr("You can't do this now: {reason}.", reason=options[0].note))
+            return
         self._question = question
         self.presenter.layers.append(self)
 
@@ -71,14 +75,17 @@ class MoreActions(Layer):
             self._question.then(option.value)
         elif option and option.note:
             self.refused(tr("{node}: {quotation}", node=self._label(option), quotation=option.note))
-        elif not key.isdecimal():
+        elif key.isdecimal():
+            self.refused(tr("No choice has the number {number}.", number=key))
+        else:
             self.close()
 
     def _plan(self, plan: Membership, key: str) -> None:
         if name := by_number(list(plan.places)).get(key):
             plan.move(name)
         elif key == "a":
-            plan.add()
+            if not plan.add():
+                self.refused(tr("You can't add another node now."))
         elif key == "enter":
             for command in plan.commands():  # Without a valid change, the picture says what is wrong.
                 self.close()
