@@ -23,7 +23,8 @@ class Key(Struct, frozen=True):
 
     The last line of the screen shows each key that has a `label`. If there is a `question`, the learner's answer is
     appended to `move`. The learner chooses from `options`, which are pairs of a value and a label. Without options, the
-    learner edits `text`. The website shows a button with the text `button` or `label`.
+    learner edits `text`. The website shows a button with the text `button` or `label`. An arrow key without
+    `button` gets no button.
     """
 
     key: str

@@ -179,7 +179,7 @@ class Recording(Board, frozen=True):
             files = tr(
                 "You see the main lines of {node}'s log file. You can go back to all files (`0`).", node=self.only
             )
-        return Sheet(" · ".join(nodes), files, tuple(rows), cursor, act, tuple(moves))
+        return Sheet(" · ".join(nodes), files, tuple(rows), cursor, act, tuple(moves), len(_whole(line)))
 
     def _places(self) -> list[int]:
         return [place for place, line in enumerate(self.files.lines) if self.only in ("", line.node)]
@@ -190,10 +190,10 @@ class Recording(Board, frozen=True):
         nodes = sorted({line.node for line in self.files.lines} - {""})[:9]
         return [
             Key("enter", "pick", tr("pick"), button=tr("pick this line")),
-            Key("up", "up", button=tr_as("direction", "up")),
-            Key("down", "down", tr_as("cursor", "line"), button=tr_as("direction", "down")),
-            Key("left", "earlier", button=tr("earlier")),
-            Key("right", "later", tr("jump by seconds"), button=tr("later")),
+            Key("up", "up"),
+            Key("down", "down", tr_as("cursor", "line")),
+            Key("left", "earlier"),
+            Key("right", "later", tr("jump by seconds")),
             *(
                 Key(f"{number}", "only " + node, button=tr("only {node}", node=node))
                 for number, node in enumerate(nodes, 1)

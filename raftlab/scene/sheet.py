@@ -21,7 +21,6 @@ if TYPE_CHECKING:
 
 Look = Literal["plain", "muted", "strong", "bad", "filled", "dashed", "node", "bar"]
 SHAPE_LOOKS = ("filled", "dashed", "node")
-BREAK_MARK = "//"
 
 
 class Box(Struct, frozen=True):
@@ -30,7 +29,7 @@ class Box(Struct, frozen=True):
     With the look "filled" or "dashed", the cell looks like a log entry of the term `colour`.
     With the look "node", the cell is round, like a node.
     With the look "bar", it shows a bar and then its text. `part` is the bar's length, from 0 to 1.
-    If `part` is higher, the bar is too long for its scale, and gets a `BREAK_MARK`.
+    If `part` is higher, the bar is too long for its scale, and is drawn with a break.
     `start` is the length of the gap before the bar.
     With `starts_with_term`, the text has the form "term 2: y=5". The site shows the term above the command.
     If the terminal has no room for `text`, it shows `short_text`, unless that is empty.
@@ -53,6 +52,7 @@ class Sheet(Struct, frozen=True):
     """A sentence and its reason, then animated nodes (`act`), then a table. The nodes or the table can be missing.
 
     `cursor` is the row that the user has selected. A long table scrolls to keep this row visible.
+    If the selected text is long, it wraps in the last column of `cursor_rows` rows.
     For each row, `moves` has the command that puts the cursor there.
     """
 
@@ -62,6 +62,7 @@ class Sheet(Struct, frozen=True):
     cursor: int | None = None
     act: Act | None = None
     moves: tuple[str, ...] = ()
+    cursor_rows: int = 1
 
 
 def _beat(sheet: Sheet) -> Beat:

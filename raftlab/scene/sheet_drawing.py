@@ -9,7 +9,7 @@ from raftlab.core.widths import cut
 from raftlab.scene.colours import term_colour, term_line, text_on_term
 from raftlab.scene.measure import width_of
 from raftlab.scene.shapes import DASHED, SOLID, Box, Shape, Text, moved
-from raftlab.scene.sheet import BREAK_MARK, SHAPE_LOOKS
+from raftlab.scene.sheet import SHAPE_LOOKS
 
 if TYPE_CHECKING:
     from raftlab.scene.colours import Theme
@@ -46,7 +46,8 @@ def draw_table(sheet: Sheet, theme: Theme, width: float, height: float, most_sca
     bar_end = width / scale - max((length for *_, box, length in fields if box.look == "bar"), default=0)
     found: list[Shape] = []
     if sheet.cursor is not None:
-        found.append(Box("cursor", 1, -16, (sheet.cursor - first) * step, width / scale + 32, step, 11, theme.lit))
+        top, high = (sheet.cursor - first) * step, min(sheet.cursor_rows, first + count - sheet.cursor) * step
+        found.append(Box("cursor", 1, -16, top, width / scale + 32, high, 11, theme.lit))
     for line, column, box, length in fields:
         key, x, top = f"field {first + line} {column}", lefts[column], (line + 0.08) * step  # not translated
         fill, rim = term_colour(box.colour), term_line(box.colour, theme)
@@ -64,10 +65,8 @@ def draw_table(sheet: Sheet, theme: Theme, width: float, height: float, most_sca
             bar = max(8.0, min(1.0, box.part) * (bar_end - x))
             x += box.start * (bar_end - x)
             found.append(Box(key, 1, x, top, bar, step * 0.84, 4, fill))
-            if box.part > 1:
-                gap, y = x + bar * 5 / 6, (line + 0.5) * step + 13
-                found.append(Box(f"{key} gap", 1, gap - 24, top - 1, 48, step * 0.84 + 2, 0, theme.ground))
-                found.append(Text(f"{key} break", 1, gap, y, BREAK_MARK, _SIZE, theme.ink, "middle", bold=True))
+            for gap in (24, 48, 72) if box.part > 1 else ():  # The bar ends in dashes, because it would go on.
+                found.append(Box(f"{key} gap {gap}", 1, x + bar - gap, top - 1, 12, step * 0.84 + 2, 0, theme.ground))
             x += bar + 16
         elif box.look == "muted" and len(rows[line]) == 1 and 0 < line < len(rows) - 1:  # A second table begins here.
             found.append(Box(key, 1, 0, line * step + 2, needed, 3, 0, theme.slot))

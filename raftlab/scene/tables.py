@@ -70,6 +70,8 @@ class Table(Struct, frozen=True):
             parts = (it.text if it is _NO_LEASE else f"{name.text.partition(' ')[0]}: {it.text}" for name, it in rows)
             numbers = Box("  ".join(dict.fromkeys(parts)), "strong")
             rows = [(numbers,) if heading else (Box(_IN_ONE_ROW[self.kind]), numbers)]
+        elif self.kind == "clocks" and rows[0][1] is _NO_LEASE:
+            rows = [(Box(tr("{node} has no lease.", node=self.names[0])),)]
         titles = (title.format(nodes=listed(self.names)), *_COLUMNS.get(self.kind, ()))
         return ((), tuple(Box(it, "muted") for it in titles), *rows) if heading else tuple(rows)
 

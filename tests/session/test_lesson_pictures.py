@@ -1713,7 +1713,10 @@ def test_a_small_table_names_no_limit_without_a_lease() -> None:
 def test_a_lease_has_no_limit_after_a_handover_begins() -> None:
     list(results(show := at("reads", 10)))
 
-    assert [it.text for it in show.tables(headings=True)[-1]] == ["lease ends", "no lease"]
+    assert [[it.text for it in row] for row in show.tables(headings=True)[-2:]] == [
+        ["The age of the lease"],
+        ["n1 has no lease."],
+    ]
     assert not any(box.look == "bar" for row in show.tables(headings=True) for box in row)
 
 

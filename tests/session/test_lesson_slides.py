@@ -22,6 +22,9 @@ from raftlab.scene.places import WIDE
 from raftlab.scene.reach import sides
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Box, Path, Shape, Text
+from raftlab.scene.sheet import Box as Cell
+from raftlab.scene.sheet import Sheet
+from raftlab.scene.sheet_drawing import draw_table
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.scene.tables import Table
@@ -1803,10 +1806,23 @@ def test_the_key_for_more_actions_has_the_name_of_its_only_action() -> None:
 
 
 def test_a_bar_that_is_too_long_for_its_scale_has_a_break_mark() -> None:
-    it = after_keys("reads", "lease", "")
-    assert "//" not in words_on(it.view())
+    def has_gap(keys: str) -> bool:
+        view = after_keys("reads", "lease", keys).view()
+        frame = LectureDrawing(DARK).frame(view)
+        assert "//" not in words_on(view)
+        return any(re.search(r"field \d+ \d+ gap", it.key) for it in (*frame.still, *frame.moving))
 
-    assert "//" in words_on(after_keys("reads", "lease", "1 z").view())
+    assert not has_gap("")
+    assert has_gap("1 z")
+
+
+def test_the_highlight_of_a_slide_covers_all_rows_of_a_long_line() -> None:
+    rows = ((Cell("a"),), (Cell("b"),), (Cell("c"),))
+    sheets = (Sheet(rows=rows, cursor=1, cursor_rows=count) for count in (1, 2))
+
+    one, two = (draw_table(it, DARK, 900, 600, 1)[0] for it in sheets)
+
+    assert two.height == 2 * one.height
 
 
 def test_the_table_shows_no_answer_that_is_still_on_its_way() -> None:

@@ -69,7 +69,7 @@ class Learner(Reader):
         play, step = self.play, self.play.step
         texts = " ".join([play.text, play.goal_text, *play.words.steps[step.id].hints])
         named = {ARROWS.get(key, key) for key in map("".join, NAMED_KEY.findall(texts))}
-        keys = set(self.buttons())
+        keys = set(self.buttons()) | (set(self.now["keys"]) & set(ARROWS.values()))  # Arrows need no buttons.
         labels = {key: it.label.casefold() for key, it in self.buttons().items()}
         for label, key in re.findall(r'"([^"]+)" \(`(.)`\)', texts):
             assert labels.get(key, label.casefold()) == label.casefold()  # Some buttons appear only later.
@@ -119,7 +119,9 @@ class Learner(Reader):
         word, name, *_ = [*text.split(), ""]
         moves = self.play.boards[-1].sheet().moves
         if f"line {name}" in moves:
-            self.click([it for it in self.usable() if it.tag == "tr"][moves.index(f"line {name}")])
+            sheet, row = self.play.boards[-1].sheet(), moves.index(f"line {name}")
+            row -= sheet.cursor_rows - 1 if row > sheet.cursor else 0  # On the site, the selected line is one row.
+            self.click([it for it in self.usable() if it.tag == "tr"][row])
         keys = [it for it in self.play.board_keys if it.move.split()[0] == word]
         key = next((it for it in keys if it.move == text), keys[0])
         self.press(key.key)

@@ -820,3 +820,25 @@ def test_the_legend_shows_an_old_leader_in_the_colour_of_its_bar(visit):
     sign = page.locator("span.is-old").evaluate("it => getComputedStyle(it, '::before').backgroundColor")
 
     assert sign == page.locator("g.is-leads rect").first.evaluate("it => getComputedStyle(it).fill")
+
+
+@pytest.mark.parametrize("step", ["the-line", "unknown"])
+def test_a_phone_offers_to_pick_a_line_only_when_the_line_is_in_view(visit, step):
+    progress = write_records({"a-real-outage": LessonRecord(at=step)}).decode()
+    page = visit("#/learn/a-real-outage", 375, 667, "reduce", {"raftlab progress a-real-outage": progress})
+    pick = page.get_by_role("button", name="pick this line")
+    assert pick.bounding_box()["y"] > 667
+
+    page.get_by_text("Go to the lines").click()
+
+    page.wait_for_function("() => document.querySelector('.steering .main').getBoundingClientRect().bottom <= 667")
+    assert 0 < page.locator(".lines [aria-current]").bounding_box()["y"] < 500
+
+
+def test_a_node_in_a_table_stands_apart_from_the_words_after_it(visit):
+    page = at_step(visit, "single-server-changes", "summary")
+
+    node, words = (page.locator(".sheet").get_by_text(it).bounding_box() for it in ("n4", "3 of 4 voters"))
+
+    assert words["x"] - node["x"] - node["width"] > 20
+    assert page.locator(".sheet tr", has_text="in both").locator(".is-node").all_inner_texts() == ["n2"]

@@ -3,6 +3,8 @@
 import pytest
 
 from raftlab.scene.measure import width_of
+from raftlab.scene.sheet import Box, Sheet
+from raftlab.web.sheet import table
 from tests.web.reader import Reader
 from tests.web.test_learn import at
 
@@ -154,3 +156,30 @@ def test_a_deleted_entry_has_its_full_height_on_a_phone(address, node, index):
 
     _, _, _, height, *_ = shapes[f"{node} deleted {index}"]
     assert height > 70
+
+
+def test_lines_that_can_be_tapped_have_arrow_keys_but_no_buttons_for_them():
+    learner = at("a-real-outage", "the-line")
+    assert not {"up", "down", "left", "right"} & set(learner.buttons())
+    start = learner.play.boards[-1].at
+
+    learner.send({"key": "down"})
+
+    assert learner.play.boards[-1].at == start + 1
+
+
+def test_a_long_log_line_is_highlighted_as_a_whole():
+    learner = at("a-real-outage", "the-line")
+
+    learner.move("pick n3:183")
+
+    (row,) = (it for it in learner.view.walk() if it.tag == "tr" and "aria-current" in it.attributes)
+    assert "MsgAppResp message with higher term from n1 [term: 6]" in row.text
+
+
+@pytest.mark.parametrize(("part", "is_broken"), [(1.0, False), (1.5, True)])
+def test_a_bar_that_is_too_long_has_its_break_in_the_bar_and_not_in_the_text(part, is_broken):
+    view = table(Sheet(rows=((Box("595 ms", "bar", part=part),),)), at("reads", "lease").host.page._browser)
+
+    assert view.text.strip() == "595 ms"
+    assert any("data-broken" in it.attributes for it in view.walk()) == is_broken

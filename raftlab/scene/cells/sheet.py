@@ -9,7 +9,7 @@ from raftlab.language import tr
 from raftlab.scene.cells.canvas import BOLD, Canvas
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import MARGIN, ROOMY
-from raftlab.scene.sheet import BREAK_MARK, SHAPE_LOOKS
+from raftlab.scene.sheet import SHAPE_LOOKS
 
 if TYPE_CHECKING:
     from raftlab.scene.cells.palette import Palette
@@ -117,7 +117,7 @@ class _Table:
             else:
                 canvas.block(x, y, length, palette.fills[colour], high=high)
             if box.part > 1:
-                canvas.text(x + length * 5 // 6, y, BREAK_MARK, palette.ink, palette.ground, BOLD)
+                canvas.text(x + length * 5 // 6, y, "//", palette.ink, palette.ground, BOLD)
             x += length + 1
         if box.look in SHAPE_LOOKS:
             x += (width - cells(box.text)) // 2

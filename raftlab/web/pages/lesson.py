@@ -101,6 +101,7 @@ class LessonPage(Page):
         controls = self._controls
         arrows = {"up": -1, "down": 1} if controls.asks and self.play.choices else {}
         keys = {"n": controls.next, "enter": self._enter}
+        keys |= {it.key: partial(self._use, it) for it in controls.board_keys().values() if not _has_button(it)}
         return keys | {key: partial(controls.mark_next, way) for key, way in arrows.items()}
 
     def view(self) -> Element:
@@ -173,6 +174,8 @@ class LessonPage(Page):
     def _way_to_task(self) -> Child:
         """Return a button that scrolls to the task. Only on a phone is the task below the picture."""
         label = tr("Go to the question") if self.play.step.answer else tr("Go to the buttons")
+        if self._show.board and self._show.board.sheet.moves:
+            label = tr("Go to the lines")
         is_needed = not (self._has_moved or self.play.passed or self.play.step.plays_by_itself)
         return self._browser.is_phone and tag(
             "div.jump", is_needed and button(label, self._jump, main=True, id="to-task")
@@ -338,7 +341,8 @@ class LessonPage(Page):
         yield table(board.sheet, self._browser, self._move)
 
     def _picture_buttons(self) -> Iterator[Element]:
-        yield from (self._board_button(key) for key in self._controls.board_keys().values() if key.key != "enter")
+        keys = self._controls.board_keys().values()
+        yield from (self._board_button(key) for key in keys if key.key != "enter" and _has_button(key))
         if self._controls.allowed:
             yield button(
                 tr("Let time pass"),
@@ -367,3 +371,7 @@ class LessonPage(Page):
     def _move(self, move: str) -> None:
         self._acting.close()
         self._controls.move(move)
+
+
+def _has_button(key: Key) -> bool:
+    return bool(key.button) or key.key not in ("up", "down", "left", "right")
