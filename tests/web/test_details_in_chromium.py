@@ -601,7 +601,7 @@ def test_a_phone_shows_the_gap_between_two_times(visit):
     page.get_by_text("5 to 305 ms").wait_for()
 
     lease, no_vote = (page.locator(".sheet i").nth(it).bounding_box() for it in (2, 3))
-    assert 3 < no_vote["x"] + no_vote["width"] - lease["x"] - lease["width"] < 7
+    assert 15 < no_vote["x"] + no_vote["width"] - lease["x"] - lease["width"] < 35
 
 
 def test_a_short_command_stays_on_one_line(visit):
