@@ -109,6 +109,12 @@ class Log:
         found = self.entry(index)
         return None if found is None else found.term
 
+    def needs_snapshot_of(self, leaders: Log) -> bool:
+        """Return whether this log lacks the last entry of the leader's snapshot. A snapshot term of 0 is unknown."""
+        index, term = leaders.snapshot_index, leaders.snapshot_term
+        has_other_entry = term != 0 and self.snapshot_index < index and self.term_at(index) not in (None, term)
+        return self.last_index < index or has_other_entry
+
     def between(self, first: int, last: int) -> tuple[Entry, ...]:
         """Return the entries from index `first` to `last`, both included."""
         if last < first:

@@ -10,7 +10,6 @@ from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.invariants.recorded.logs import LONGEST_COMMAND
 from raftlab.core.log import Log
-from raftlab.importers.own_raft.timers import needs_snapshot
 from raftlab.language import listed, sentences, tr, tr_count
 
 Table = tuple[tuple[str, str, str], ...]
@@ -91,7 +90,7 @@ class Facts:
         """Return sentences about a running node that needs the last winner's snapshot. Or return ""."""
         leaders = self.logs[self.leader]
         for node in sorted(self.running):
-            if needs_snapshot(self.logs[node], leaders):
+            if self.logs[node].needs_snapshot_of(leaders):
                 text = tr(
                     "{leader} has a snapshot up to entry {index}, but in {node}'s log, this entry is missing or "
                     "different. So {node} needs InstallSnapshot to catch up."

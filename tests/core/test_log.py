@@ -177,3 +177,19 @@ def test_logs_that_end_differently_differ() -> None:
         ends[-1].observe_end(*end)
 
     assert [[one == other for other in ends] for one in ends] == [[at == to for to in range(3)] for at in range(3)]
+
+
+@pytest.mark.parametrize(
+    ("own", "snapshot_term", "needs_it"),
+    [
+        (log(1, 2), 1, True),
+        (log(1, 2, 3), 1, False),
+        (log(1, 2, 3, 4), 2, True),
+        (log(1, 2, 3, 4), 0, False),
+        (log(1, 2, 4), 2, False),
+        (Log(snapshot_index=3), 2, False),
+    ],
+    ids=["too short", "same entry", "other entry", "unknown term", "unknown entry", "own snapshot"],
+)
+def test_a_log_needs_a_snapshot_only_if_it_surely_lacks_its_entry(own: Log, snapshot_term: int, needs_it: bool) -> None:
+    assert own.needs_snapshot_of(Log(snapshot_index=3, snapshot_term=snapshot_term)) == needs_it

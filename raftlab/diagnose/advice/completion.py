@@ -48,8 +48,7 @@ def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, 
     main = _with_repeated_writes(known, main, others)
     findings = tuple(_with_the_full_cluster(known, it) for it in (main, *others))
     # A step that copies the missing keys makes the warning about old data unnecessary.
-    commands = (it.command for one in findings for it in one.do_first if not it.is_last_resort)
-    if any("raftlab etcd keys" in it for it in commands):  # not translated
+    if any(it.purpose == "copy-keys" and not it.is_last_resort for one in findings for it in one.do_first):
         findings = tuple(_without(it, "keep-old-data") for it in findings)
     # The later passes add no commands.
     findings = tuple(with_endpoints(known, it) for it in findings)

@@ -81,6 +81,7 @@ Purpose = Literal[
     "prepare-rebuild",  # The action says when to rebuild the cluster. The actions of "rebuild" follow it.
     "prepare-restore",  # The action stops all nodes. The restore then uses their databases as they are.
     "new-cluster",  # The command makes a new cluster from one node's data, or from a snapshot.
+    "copy-keys",  # The user copies the keys that the repaired cluster lacks from older data.
     "repeat-writes",  # After a restore, the user repeats the writes that only the old WALs have.
     "compare-hashes",  # After a restore, the user checks that all nodes have the same data.
     "restart-watchers",  # After a restore, the user restarts the programs that watch keys.

@@ -353,6 +353,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - &put-keys
         text: "{?two_versions}Other files or old data directories can have keys that the repaired cluster lacks. Copy these keys, from one file at a time."
         wipes: true
+        purpose: copy-keys
         command: |-
           etcdctl --endpoints=CLIENT_URL snapshot save now.db
           raftlab etcd keys OTHER_DATA --not-in now.db > keys.sh

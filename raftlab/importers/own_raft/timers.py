@@ -14,7 +14,6 @@ from raftlab.language import stored
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from raftlab.core.log import Log
     from raftlab.importers.imported import Imported
     from raftlab.importers.own_raft.recording import Recording
 
@@ -92,19 +91,12 @@ def _about_snapshot(recording: Recording, election: e.Event, leader: str) -> lis
     """Return advice if the candidate needs the leader's snapshot. Otherwise return []."""
     logs = {it.node: it.log for it in recording.states if it.at_us <= election.at_us}
     own, leaders = logs.get(str(election.node)), logs.get(leader)
-    if own is None or leaders is None or not needs_snapshot(own, leaders):
+    if own is None or leaders is None or not own.needs_snapshot_of(leaders):
         return []
     text = stored(
         "At this moment, {node} needs the snapshot of {leader}. So first check that a leader sends InstallSnapshot."
     )
     return [text.format(node=election.node, leader=leader)]
-
-
-def needs_snapshot(own: Log, leaders: Log) -> bool:
-    """Return whether a log lacks the last entry of the leader's snapshot. The snapshot term 0 means "unknown"."""
-    index, term = leaders.snapshot_index, leaders.snapshot_term
-    has_other_entry = bool(term) and own.snapshot_index < index and own.term_at(index) not in (None, term)
-    return own.last_index < index or has_other_entry
 
 
 def _longest_series(events: Sequence[e.Event]) -> list[_Disturbance]:
