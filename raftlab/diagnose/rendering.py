@@ -120,8 +120,8 @@ def as_markdown(diagnosis: Diagnosis) -> str:
         for count, (action, head) in enumerate(numbered(actions)):
             words = (head + _label(action, count, is_main=not number, is_over=diagnosis.is_over)).rstrip()
             parts.append((f"**{words}** " if words else "") + _escaped(action.text))
-            risk, reason = _escaped(action.risk), _escaped(action.reason)
-            parts += [_once(action.note, noted), risk, indent(action.command, " " * 4), reason]
+            parts += [_once(action.note, noted), _escaped(action.risk), indent(action.command, " " * 4)]
+            parts += map(_escaped, action.reason.splitlines())
         parts.append("" if number else _escaped(diagnosis.write_test))
     return "\n\n".join(filter(None, parts)) or _escaped(diagnosis.headline)
 

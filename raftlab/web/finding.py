@@ -135,7 +135,7 @@ def _advice(*actions: Action, to_main: Child = None, over: str = "") -> Element:
             bool(action.note) and tag("p.muted", _words(action.note)),
             bool(action.risk) and tag("p", tag("b", _words(action.risk))),
             bool(action.command) and command(action.command),
-            bool(action.reason) and tag("p.muted", _words(action.reason)),
+            (tag("p.muted", _words(it)) for it in action.reason.splitlines()),
         )
 
     def then(action: Action, number: str) -> Child:

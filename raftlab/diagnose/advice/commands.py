@@ -98,12 +98,13 @@ def _placeholder_notes(command: str, words: dict[str, Any]) -> list[str]:
 
 
 def with_placeholder_notes(finding: Finding) -> Finding:
-    """Begin each reason with the action's `placeholder_notes`. Explain each simple placeholder only once."""
+    """Begin each reason with one line for each placeholder. Explain each simple placeholder only once."""
     simple, actions, explained = {_PLACEHOLDERS[it] for it in _EXPLAINED_ONCE}, [], set[str]()
     for action in finding.do_first:
         notes = [it for it in action.placeholder_notes if it not in explained]
         explained |= simple.intersection(notes)
-        actions.append(replace(action, reason=sentences(*notes, action.reason), placeholder_notes=()))
+        reason = "\n".join(filter(None, (*notes, action.reason)))
+        actions.append(replace(action, reason=reason, placeholder_notes=()))
     return replace(finding, do_first=tuple(actions))
 
 

@@ -349,7 +349,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             --initial-cluster ALL --initial-cluster-token NEW \
             --initial-advertise-peer-urls PEER_URL
         risk: "Risk: you lose all changes that are not in DB, even confirmed ones. Keep the copies."
-        reason: "A node's database can lack the last confirmed writes. Each restored node becomes a voter, even if it was a learner. The new cluster can have fewer nodes: leave the others out of ALL, and keep them stopped. For Kubernetes, add `--bump-revision 1000000000 --mark-compacted`, if your `etcdutl` has these flags. If an earlier restore used `--bump-revision N`, add 1000000000 to N, and use the sum for this flag."
+        reason: "A node's database can lack the last confirmed writes. Each restored node becomes a voter, even if it was a learner. The new cluster can have fewer nodes: leave the others out of ALL, and keep them stopped.\nFor Kubernetes, add `--bump-revision 1000000000 --mark-compacted`, if your `etcdutl` has these flags. If an earlier restore used `--bump-revision N`, add 1000000000 to N, and use the sum for this flag."
       - &put-keys
         text: "{?two_versions}Other files or old data directories can have keys that the repaired cluster lacks. Copy these keys, from one file at a time."
         wipes: true
