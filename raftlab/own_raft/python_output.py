@@ -31,10 +31,18 @@ def python_exception(output: Path) -> Abort | None:
     """
     exception, calls = _last_traceback(last_lines(output, count=_SEARCHED_BYTES, most_bytes=_SEARCHED_BYTES))
     own = [(Path(file).name, line) for file, line in calls if not _LIBRARY.search(file)]
-    if exception not in _MISTAKES or not own:
+    if not own or not (exception in _MISTAKES or _is_callback([file for file, _ in own])):
         return None
     file, line = own[-1]
     return None if _TEST_FILE.search(file) else Abort(f"{file}:{line}", is_in_recorder=False, exception=exception)
+
+
+def _is_callback(files: list[str]) -> bool:
+    """Return whether the calls leave a file, and come back to it. For example, a simulator checks what a node applies.
+
+    Such an exception stops the test in the middle of a step, and not after it has waited for a result.
+    """
+    return any(it != files[-1] for it in files[files.index(files[-1]) :])
 
 
 def _last_traceback(text: str) -> tuple[str, list[tuple[str, str]]]:

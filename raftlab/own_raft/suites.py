@@ -163,14 +163,17 @@ def _cargo(command: list[str], scratch: Path) -> Tests:
 
 
 def _pytest(command: list[str], first_argument: int, scratch: Path) -> Tests:
-    listed = _output([*command, "--collect-only", "--verbosity=-1", "--rootdir=."], scratch)
-    options = [
-        word
-        for before, word in pairwise(command[first_argument - 1 :])
-        if before in _PYTEST_OPTIONS_WITH_A_VALUE or not _has_python_code(word.partition("::")[0])
-    ]
+    options, paths = [], [os.getcwd()]
+    for before, word in pairwise(command[first_argument - 1 :]):
+        if before not in _PYTEST_OPTIONS_WITH_A_VALUE and _has_python_code(path := word.partition("::")[0]):
+            paths.append(os.path.abspath(path))
+        else:
+            options.append(word)
+    root = os.path.commonpath(paths)  # pytest names a test's file only if this file is below the root.
+    listed = _output([*command, "--collect-only", "--verbosity=-1", f"--rootdir={root}"], scratch)
+    names = (os.path.relpath(Path(root, file)) + test for file, test in re.findall(r"(?m)^(\S.*?\.py)(::.+)$", listed))
     # Put the test's name first. Otherwise pytest could read the name as an option's value, and run all tests.
-    return {name: [*command[:first_argument], name, *options] for name in re.findall(r"(?m)^\S.*\.py::.+$", listed)}
+    return {name: [*command[:first_argument], name, *options] for name in names}
 
 
 def _has_python_code(path: str) -> bool:

@@ -782,6 +782,17 @@ def test_an_exception_in_the_raft_replaces_the_hint_about_a_follower(output: str
     assert ("`nextIndex`" in text) == (file == "test_raft.py")
 
 
+@pytest.mark.parametrize(("files", "stops"), [("sim raft sim", True), ("sim sim", False), ("run sim", False)])
+def test_an_assertion_in_a_callback_replaces_the_hint_about_a_follower(files: str, stops: bool) -> None:
+    Path("run").write_text(recording(f"{STORED}; a commit=1; c term=1"))
+    Path("output").write_text("".join(f'  File "{it}.py", line 9, in f\n' for it in files.split()) + "AssertionError\n")
+
+    text = raftlab("check -- sh -c", 'cp run "$RAFTLAB"; cat output; false').stdout
+
+    assert ("The test stops with `AssertionError` at sim.py:9." in text) == stops
+    assert ("`nextIndex`" in text) != stops
+
+
 @pytest.mark.parametrize(
     ("file", "command", "is_named"),
     [

@@ -41,7 +41,8 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "last-containers-with-higher-quota", "first-voter-waited-alone", "old-leader-meets-empty-cluster", "unreadable-wal-34",
 "last-containers-replaced-and-alone", "last-containers-hide-an-alarm", "restored-without-the-added-node",
 "late-leader-is-removed", "last-containers-alarm-removed", "last-containers-damaged-34",
-"last-containers-majority-returns", "only-the-joiner",
+"last-containers-majority-returns", "only-the-joiner", "added-voter-and-stopped-leader", "only-the-moved-node",
+"only-the-follower-of-a-copy",
 "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
@@ -52,6 +53,7 @@ from __future__ import annotations
 import gzip
 import re
 from datetime import UTC, datetime, timedelta
+from itertools import takewhile
 from pathlib import Path
 
 import pytest
@@ -66,6 +68,9 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
 @pytest.mark.parametrize(
     ("folder", "right", "wrong"),
     [
+        ("added-voter-and-stopped-leader", "n3, was stopped with a signal, so leader n2", "test the connection from"),
+        ("only-the-moved-node", "first: n3 restarted with a new peer URL", "first: If you didn't plan"),
+        ("only-the-follower-of-a-copy", "or a second process used n2's ID", "n2 was no longer the leader"),
         ("last-containers-replaced-and-alone", "n2 seems to lead the cluster of n2 and n3", "n2 was removed"),
         ("last-containers-hide-an-alarm", "An alarm from before these files can still be on", "seems to be over"),
         ("restored-without-the-added-node", "The restored cluster doesn't contain 91f3aa", "was a mistake: “Somebody"),
@@ -369,6 +374,19 @@ def test_the_answer_fits_the_state_of_the_repair(folder: str, right: str, wrong:
 
     assert right in text
     assert wrong not in text
+
+
+def test_the_main_finding_shows_no_rebuild_if_a_start_is_enough(tmp_path: Path) -> None:
+    for file in (OUTAGES.parent / "during-repairs" / "added-voter-and-stopped-leader").iterdir():
+        with gzip.open(file, "rt") as lines:
+            early = takewhile(lambda it: "22:22:1" not in it, lines)
+            (tmp_path / file.stem).write_text("".join(early))
+
+    text = CliRunner().invoke(main, ["diagnose", *map(str, sorted(tmp_path.iterdir()))]).stdout
+
+    assert "Start n3 with its old data" in text
+    assert "--all-steps" in text
+    assert "snapshot restore" not in text
 
 
 def test_a_second_finding_shows_no_rebuild_if_no_data_is_damaged() -> None:

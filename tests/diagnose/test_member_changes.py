@@ -21,7 +21,7 @@ FOLDER = OUTAGES.parent / "member-changes"
 @pytest.mark.parametrize(
     ("files", "right", "wrong"),
     [
-        ("clone", "n3's real name in front of its URL. Then start n4", "Check that n2 and n4 are running"),
+        ("clone", "n3's URL needs n3's own name. Then start n4", "Check that n2 and n4 are running"),
         ("clone", "not by their names", "old ID"),
         ("clone-readded", "The cluster no longer has n4's old ID", "member remove"),
         ("clone/n[234]*", "Then remove n4 from the cluster", "old ID"),

@@ -75,7 +75,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("corrupt-35", "etcdctl member remove ID"),
         ("forcenew-35", "3. Choose which cluster you keep: the old cluster or n3's cluster."),
         ("forcenew-35", "If the flag was a mistake, you usually keep the old cluster"),
-        ("copycounts-35", "n1 is part of this majority, but it uses the ID of n3."),
+        ("copycounts-35", "majority includes n1, which uses the ID of n3."),
         ("copycounts-35", "http://127.0.0.1:21233 endpoint status"),
         ("majority-35", "From about 07:23:03 on, nobody could write for at least 9 s."),
         ("patch-35", "Do this first: If you didn't stop n1 and n2 yourself, find out who did"),

@@ -77,7 +77,7 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
         ("no-databases", "raftlab etcd databases"),
         ("no-databases", "Do this step for n"),
         ("locked", "Replace only one node at a time. If this step has repaired the cluster, skip the remaining steps."),
-        ("databases-made-from-wals", "check your newest keys, and the oldest keys that no client has changed."),
+        ("databases-made-from-wals", "Also check the oldest keys that no client has changed."),
         ("damaged-wals-with-users", "export ETCDCTL_USER=root:PASSWORD"),
         ("open-files", "If you have raised the limit, restart n1."),
         ("new-addresses", "Before, the value was `http://127.0.0.1:2319"),

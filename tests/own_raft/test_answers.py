@@ -628,7 +628,7 @@ def test_without_a_clock_no_advice_blames_the_timeouts(path):
 
 
 @pytest.mark.parametrize(
-    ("log", "part"), [("", "doesn't have the committed entry 1"), ("2", "has a different entry 1")]
+    ("log", "part"), [("", "doesn't have the committed entry 1"), ("2", "its entry 1 is not the committed one")]
 )
 def test_a_leader_without_a_committed_entry_has_no_entry_or_a_different_one(path, log, part):
     path.write_text(recording(f"{STORED}; a commit=1; c term=2 role=leader vote=c log={log}"))

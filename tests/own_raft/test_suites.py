@@ -84,6 +84,14 @@ def test_an_option_of_pytest_keeps_its_file() -> None:
     assert results([sys.executable, "-u", "-m", "pytest", "-k", "test_ok", "--junit-xml", "a.xml"]) == "test_ok passed"
 
 
+def test_pytest_finds_a_test_outside_the_current_folder(monkeypatch) -> None:
+    (file,) = Path.cwd().glob("test_*.py")
+    Path("below").mkdir()
+    monkeypatch.chdir("below")
+
+    assert results([sys.executable, "-m", "pytest", f"../{file.name}", "-k", "test_ok"]) == "test_ok passed"
+
+
 def test_an_ignored_rust_test_does_not_hide_a_test_with_the_same_name(monkeypatch) -> None:
     monkeypatch.setattr("raftlab.own_raft.suites._output", lambda it, _: "a: test\n" * (1 if "--ignored" in it else 2))
 

@@ -25,4 +25,4 @@ def test_an_id_mismatch_says_which_id_was_expected() -> None:
 
     said = {_noted(SourceNoted(1, "n2", None, None, it)) for it in texts}
 
-    assert said == {"A process has n3's ID, so it refuses a connection meant for n2"}
+    assert said == {"The process at n2's address refuses a connection: it has n3's ID"}

@@ -66,7 +66,7 @@ def _in_safe_order(known: Evidence, finding: Finding, findings: tuple[Finding, .
     finding = with_other_voters_first(known, finding, findings)
     finding = with_safe_stops(known, finding, findings)
     finding = with_split_warning(known, finding)
-    return _with_last_resort(known, _with_rebuild_as_last_resort(finding, findings[0]), findings)
+    return _with_last_resort(known, _with_rebuild_as_last_resort(finding, findings), findings)
 
 
 def _with_the_full_cluster(known: Evidence, finding: Finding) -> Finding:
@@ -88,10 +88,15 @@ def _with_the_full_cluster(known: Evidence, finding: Finding) -> Finding:
     return finding.with_action(0, filled(advice, {}))
 
 
-def _with_rebuild_as_last_resort(finding: Finding, main: Finding) -> Finding:
-    """If a finding under "Also found" has damaged no data, mark its rebuild as the last resort."""
+def _with_rebuild_as_last_resort(finding: Finding, findings: tuple[Finding, ...]) -> Finding:
+    """If a finding has damaged no data, mark its rebuild as the last resort.
+
+    In the main finding, do this only if the advice first starts a node.
+    """
     first, last = finding.place_of("prepare-rebuild"), finding.place_of("restart-watchers")
-    if first is None or last is None or finding.kind == main.kind or finding.kind not in kinds_with("spares-the-node"):
+    if first is None or last is None or finding.kind not in kinds_with("spares-the-node"):
+        return finding
+    if finding.kind == findings[0].kind and (finding.place_of("start") is None or _shares_steps(findings[1:])):
         return finding
     return _as_last_resort(finding, first, last)
 

@@ -70,7 +70,9 @@ def find_silent_new_voter(case: Case) -> bool:
     """Find a new voter that doesn't answer, if the leader steps down only because the majority now needs this voter."""
     history = case.history
     added = history.last("voters", case.node, case.start_us - _CHANGE_TO_STEP_DOWN, case.start_us)
-    if not (added and case.has("lost_majority") and history.first("leads", case.node, end_us=added.at_us)):
+    role = history.last_with_leader(case.node, added.at_us) if added and case.has("lost_majority") else None
+    # After a start, a node logs old membership changes again.
+    if not (added and role) or history.first("started", case.node, role.at_us + 1, added.at_us):
         return False
     silent = case.election.silent or _out_of_reach(case)
     old = set(history.voters(case.node, added.at_us - 1))

@@ -94,7 +94,7 @@ OUTSIDE: Final = tr("{down} <down:is|are> down."), tr("{searching} <searching:kn
 UNREACHED: Final = tr(
     "The last logged <unreached:attempt|attempts> to connect to <unreached:voter|voters> {unreached} failed."
 )
-COPY_COUNTS: Final = tr("{copy} is part of this majority, but it uses the ID of {owner}.")
+COPY_COUNTS: Final = tr("The leader's majority includes {copy}, which uses the ID of {owner}.")
 ALL_RESTORED: Final = tr("{?all_follow}{?all_restored}All voters now form one cluster, with restored data.")
 SAME_TERM: Final = tr(
     "{first} and {second} both led term {term}, but in different clusters. Each cluster counts its own terms."

@@ -300,7 +300,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl member remove {id} &&
         etcdctl member add {name} --peer-urls={peer_url}
       risk: "Risk: perhaps {owner}'s data now exists only on {node}. Do this step only while {owner} runs with its own ID at its own address. Find the nodes by their IDs and peer URLs, not by their names."
-      reason: "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Set `--initial-cluster` to the value that `etcdctl member add` printed. If a name appears twice in this value, put {owner}'s real name in front of its URL. Then start {node} with `--initial-cluster-state=existing`."
+      reason: "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Set `--initial-cluster` to the value that `etcdctl member add` printed. If this value has the same name twice, correct it: {owner}'s URL needs {owner}'s own name. Then start {node} with `--initial-cluster-state=existing`."
     - text: "{?!own_id}When all nodes are running and healthy, run `etcdctl member list`. If {owner}'s line has a wrong name or client URL, restart {owner} with its old data."
       reason: At each start, a node stores its name and its client URL in the cluster. If the cluster has only two voters, nobody can write during the restart.
   unexpected-commit:
@@ -328,7 +328,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: |-
         Use the node's old data and usual flags. Don't force a new cluster. If a damaged node stops at once, go on with the next node.
         Don't start a node without `.wal` files: it can look healthy, but lack entries.
-      risk: "Risk: don't start the nodes together. They would elect a leader, and this leader can overwrite the last copy of your old keys."
+      risk: "Risk: don't start the nodes together. A node with too little data could become the leader, and overwrite the last copy of your old keys."
     - &choose-file  # Every rebuild chooses its file with this step. The nodes must be down, or their files can change.
       - &compare-files
         text: "{?!two_versions}For a rebuild, choose the file with the newest data. This command finds it."
@@ -379,7 +379,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
           reason: |-
-            Each WAL can have confirmed writes that no database has. If the nodes had the same data, give one directory for each node, with spaces between them. Otherwise give only one directory at a time, and begin with the oldest one. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
+            Each WAL can have confirmed writes that no database has. Did a node start with `--force-new-cluster`, or with empty, older or restored data, before this repair? Then give only one directory at a time, and begin with the data of the original cluster. Otherwise give one directory for each node, with spaces between them. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
             Lines that begin with `#` don't run, but they can be confirmed writes. Remove the `#` before each command that you need. If two clusters have changed the same key, only your clients know which value is right.
             To run the commands, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`. From the snapshot until this run, clients must not write.
         - <<: *last-writes
@@ -601,7 +601,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         text: "{?is_damaged_alone}If you have restored {node}, repeat the writes that it lacks. Then start the clients."
       - <<: *watchers
         text: "{?is_damaged_alone}If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver."
-    - text: "{?!wal}When the cluster works again, check your newest keys, and the oldest keys that no client has changed."
+    - text: "{?!wal}After the repair, check that your newest keys exist. Also check the oldest keys that no client has changed."
       reason: A node that has lost its database can run again, and still lack old keys. This can happen if the cluster was once restored from a snapshot.
     - text: "Run `journalctl -k` on the <together:machine|machines> of {together}, and look for disk errors."
       reason: "{?behind}Find out whether a person or a cleanup job deleted or replaced `member/snap/db`. Otherwise this can happen again."
@@ -914,7 +914,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL
       risk: "Risk: nobody can write until a majority of the restored nodes runs."
-      reason: HOST:PORT is the client address of the chosen cluster. Copy FILE to each node before the restore. Don't add the nodes to the cluster instead. After `--force-new-cluster`, an added node can lack confirmed keys and still look healthy.
+      reason: HOST:PORT is the client address of the chosen cluster. Copy FILE to each node before the restore. Don't replace this restore with `etcdctl member add`. After `--force-new-cluster`, an added node can lack confirmed keys and still look healthy.
     - text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
       risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts again with its current data, the other nodes stop."
       is_fallback: true

@@ -100,6 +100,9 @@ advice:
       reason: etcd's default is 1000 ms. Restart one node at a time, and only while all other nodes are healthy.
   stopped:
     - *start
+    - text: "{moved} restarted with a new peer URL. Check that the cluster has stored this URL."
+      command: etcdctl member list -w table
+      reason: Other nodes use only the stored URL. If it is the old one, change it with `etcdctl member update`.
     - text: "If you didn't plan this stop, find out who stopped {node}: a person, systemd, or a liveness probe."
   rolling-restart:
     - text: Check whether your team planned these restarts.
@@ -159,7 +162,7 @@ advice:
     - {text: "{?!has_recovered}{?!added}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader.", risk: *keep-disks}
     - {text: "Check that {silent_old_voters} <silent_old_voters:is|are> running. If a node has stopped, start it with its old data.", starts: [voters]}
     - text: "If {new_voter} has never run, start it with `--initial-cluster-state=existing`."
-      reason: "Somebody added node {new_voter} at {added.time}. The files show no successful connection to this node."
+      reason: "Somebody added node {new_voter} at {added.time}. The files show no successful connection to this node. If its address has a typing mistake, first start the other voters. Then remove {new_voter}."
     - &test-silent
       text: "{?!back}{silent_node} didn't answer. If it is running and not paused, test the connection from {node} to {silent_node}."
       command: *connect

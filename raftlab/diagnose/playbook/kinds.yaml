@@ -1282,7 +1282,7 @@ stopped:
   sign: down
   each: sign
   when: [by_signal]
-  add: [add_transfer]
+  add: [add_transfer, add_new_peer_urls]
   unless: [node]
   headline:
     - "{?!back.is_no_start}{?handover}{?back}{?!added_again}Leader {node} was stopped with a signal, and then restarted."
@@ -1456,7 +1456,9 @@ stuck-followers:
   about: peer
   when: [find_stuck_followers]
   unless: [cut]
-  headline: "{stuck} seemed to hang, and didn't notice that {node} was no longer the leader."
+  headline:
+    - "{?missing_files}{stuck} still followed {node}, but {node} asked for votes. Perhaps {stuck} hung, or a second process used {node}'s ID."
+    - "{stuck} seemed to hang, and didn't notice that {node} was no longer the leader."
   effect: ["{?are_needed}So nobody could win an election. From {time} until at least {end}, nobody could write.", "From {time} to {end}, {node} asked for votes several times."]
   steps:
     first: "{node} asks for votes. {first} ignores this, because it still believes that {node} is the leader."

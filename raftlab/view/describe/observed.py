@@ -98,7 +98,7 @@ def _noted(event: e.SourceNoted) -> str:
     if event.node and (update := notes.ADDRESS_UPDATED.read(event.text)):
         return tr("{node} learns that the address of {peer} is now {urls}", node=event.node, **update)
     if ids := notes.WRONG_ID.read(event.text):
-        return tr("A process has {owner}'s ID, so it refuses a connection meant for {expected}", **ids)
+        return tr("The process at {expected}'s address refuses a connection: it has {owner}'s ID", **ids)
     if event.text.startswith((_RAFT_PART, _WHOLE_REQUEST)) and (took_us := logged_duration(event.text)):
         if event.text.startswith(_RAFT_PART):  # etcd can log both lines for the same request.
             text = tr("A request on {node} waits {duration} for its commit and for earlier requests")

@@ -97,11 +97,13 @@ class Commits:
             )
         elif index > leader.previous.commit + 1:
             words = stored(
-                "{node} commits entry {index} and all earlier entries, before it commits an entry from its own term "
-                "{term}."
+                "{node} commits entry {index} and all earlier entries. But it has not yet committed an entry from its "
+                "own term {term}."
             )
         else:
-            words = stored("{node} commits entry {index} before it commits an entry from its own term {term}.")
+            words = stored(
+                "{node} commits entry {index}. But it has not yet committed an entry from its own term {term}."
+            )
         text = stored("Leader {node} commits entry {index}, but the entry is from an older term.")
         text = leader.fill_in(text, index=index)
         proofs = stores(leader, entry), proof(leader, "commit", words, index=index)
@@ -228,7 +230,7 @@ class Commits:
         if index > leader.log.last_index:
             text = stored("{node} leads term {term}, but doesn't have the committed entry {index}.")
         else:
-            text = stored("{node} leads term {term}, but has a different entry {index} than the committed one.")
+            text = stored("{node} leads term {term}, but its entry {index} is not the committed one.")
         before = [commits(committer, entry)]
         if deletion := self._logs.last_deletion(leader.node, entry):
             before.append(proof(deletion, "last", stored("{node} loses its copy of entry {index}."), index=index))
