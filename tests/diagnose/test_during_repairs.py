@@ -69,7 +69,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
     ("folder", "right", "wrong"),
     [
         ("added-voter-and-stopped-leader", "n3, was stopped with a signal, so leader n2", "test the connection from"),
-        ("only-the-moved-node", "first: n3 restarted with a new peer URL", "first: If you didn't plan"),
+        ("only-the-moved-node", "first: n3 has the new peer URL", "first: If you didn't plan"),
         ("only-the-follower-of-a-copy", "or a second process used n2's ID", "n2 was no longer the leader"),
         ("last-containers-replaced-and-alone", "n2 seems to lead the cluster of n2 and n3", "n2 was removed"),
         ("last-containers-hide-an-alarm", "An alarm from before these files can still be on", "seems to be over"),

@@ -46,7 +46,7 @@ def test_a_database_that_the_new_cluster_has_used_never_gets_its_old_wal_back() 
     ("folder", "goal"),
     [
         ("wrong-directory", "Other files or old data"),
-        ("no-databases", "When the cluster works again, check your newest keys"),
+        ("no-databases", "After the repair, check that your newest keys"),
     ],
 )
 def test_a_repair_without_a_restore_names_the_next_step(folder: str, goal: str) -> None:

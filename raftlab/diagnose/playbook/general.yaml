@@ -100,7 +100,7 @@ advice:
       reason: etcd's default is 1000 ms. Restart one node at a time, and only while all other nodes are healthy.
   stopped:
     - *start
-    - text: "{moved} restarted with a new peer URL. Check that the cluster has stored this URL."
+    - text: "{node} has the new peer URL `{changed_url}`. Check whether the cluster has stored this URL."
       command: etcdctl member list -w table
       reason: Other nodes use only the stored URL. If it is the old one, change it with `etcdctl member update`.
     - text: "If you didn't plan this stop, find out who stopped {node}: a person, systemd, or a liveness probe."

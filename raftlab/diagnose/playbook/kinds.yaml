@@ -1282,7 +1282,7 @@ stopped:
   sign: down
   each: sign
   when: [by_signal]
-  add: [add_transfer, add_new_peer_urls]
+  add: [add_transfer]
   unless: [node]
   headline:
     - "{?!back.is_no_start}{?handover}{?back}{?!added_again}Leader {node} was stopped with a signal, and then restarted."
