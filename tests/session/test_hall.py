@@ -1,11 +1,13 @@
 """What teachers need in a hall: true arrows, keys for the tasks, and pictures that the last row can read."""
 
 from math import dist
+from random import Random
 
 import pytest
 from msgspec.structs import replace
 
 from raftlab.content import data_path
+from raftlab.core.commands import AnyCommand, Read, SetLink, TakeSnapshot, TransferLeadership
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK, rgb
 from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
@@ -122,8 +124,62 @@ def test_an_unfinished_action_changes_nothing(keys: str) -> None:
     assert (it.player.has_acted, it.top) == (False, it.story)
 
 
-def test_the_menu_says_why_a_node_cannot_be_chosen() -> None:
-    assert "n2: is the leader already" in words_on(after_keys("reads", "prove-it", "m 3 2").view())
+@pytest.mark.parametrize("keys", ["m 3 2", "2 m 3"])
+def test_the_menu_says_why_a_node_cannot_be_chosen_and_waits_for_another_node(keys: str) -> None:
+    it = after_keys("reads", "prove-it", keys)
+    assert "n2: is the leader already" in words_on(it.view())
+    assert list(dict(it.view().keys)) == ["1", "3"]
+
+    it.press("3")
+
+    assert [action.command for action in it.player.actions] == [TransferLeadership("n3")]
+
+
+def test_a_menu_without_a_possible_choice_does_not_open() -> None:
+    it = after_keys("joint-consensus", "remove-leader", "vote m 1 2")
+    it.player.go(next(at for at, beat in enumerate(it.player.show.beats) if beat.is_about("down.term")))
+
+    it.press("m")
+
+    assert it.reply.message == "You can't do this now: this action needs a leader."
+    assert it.top is it.story
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "keys", "command"),
+    [
+        ("reads", "prove-it", "3 m 3", TransferLeadership("n3")),
+        ("reads", "prove-it", "1 3 m 1", Read("x", "n3")),
+        ("reads", "prove-it", "3 m escape m 5 1", TakeSnapshot("n1")),
+        ("partial-partitions", "calm", "vote 2 m", TransferLeadership("n2")),
+        ("partial-partitions", "deaf-node", "vote 2 m 3 2", SetLink("n2", "n3", cut=True)),
+    ],
+)
+def test_the_key_m_acts_on_the_chosen_node(lesson: str, step: str, keys: str, command: AnyCommand) -> None:
+    assert [it.command for it in after_keys(lesson, step, keys).player.actions] == [command]
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step"),
+    [
+        ("reads", "provoke"),
+        ("partial-partitions", "calm"),
+        ("partial-partitions", "deaf-node"),
+        ("joint-consensus", "empty-node"),
+        ("snapshots", "force"),
+    ],
+)
+def test_random_keys_in_the_menus_always_leave_a_picture_and_a_way_out(lesson: str, step: str, full: bool) -> None:
+    drawing = LectureDrawing(DARK)
+    for seed in range(60 if full else 4):
+        it, dice = after_keys(lesson, step, "vote"), Random(seed)
+        for _ in range(5):
+            menu = dice.choices([*"1122334459aa", "enter", "enter"], k=dice.randint(1, 4))
+            for key in (*dice.choice(["", "", "1", "3", "2c", "u", "w"]), "m", *menu, "escape"):
+                it.press(key)
+                drawing.frame(it.view())
+            assert it.layers == [it.story]
+            it.tick(dice.choice([0, 500, 60_000]))
 
 
 def test_a_node_that_has_not_joined_cannot_be_chosen() -> None:

@@ -16,6 +16,7 @@ from raftlab.scene.lecture.slides import SlideScene
 from raftlab.scene.reach import can_elect, sides
 from raftlab.scene.story.beat_families import Commit
 from raftlab.session.presenter.layer import Layer
+from raftlab.session.presenter.more import MoreActions
 
 if TYPE_CHECKING:
     from raftlab.core.commands import AnyCommand
@@ -118,7 +119,9 @@ class ChosenNode(Layer):
             reply.message = tr(
                 "{node} isn't a running leader. To write to the leader, press w without a number.", node=name
             )
-        elif key in ("u", "w", "m", "?") or key.isdecimal():
+        elif key == "m":
+            MoreActions(presenter, action, name).open()
+        elif key in ("u", "w", "?") or key.isdecimal():
             presenter.story.press(key)
 
     def view(self) -> LectureScreen:

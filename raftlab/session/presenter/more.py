@@ -25,13 +25,16 @@ if TYPE_CHECKING:
 
 
 class MoreActions(Layer):
-    """The `Display` for `Menus` in a hall. A digit answers a question, and any other key closes it."""
+    """The `Display` for `Menus` in a hall. A digit answers a question, and any other key closes it.
+
+    If the teacher has already chosen a `node`, this node answers the first question that asks for a node.
+    """
 
     _question: Choice | Membership
 
-    def __init__(self, presenter: Presenter, action: TeacherAction) -> None:
+    def __init__(self, presenter: Presenter, action: TeacherAction, node: str | None = None) -> None:
         super().__init__(presenter)
-        self._action = action
+        self._action, self._node = action, node
 
     def open(self) -> None:
         Menus(self, read_key=last_key(self.cluster())).more()
@@ -49,6 +52,10 @@ class MoreActions(Layer):
             return
         self._question = question
         self.presenter.layers.append(self)
+        numbered = self._options(question) if isinstance(question, Choice) else {}
+        if digit := next((digit for digit, it in numbered.items() if it.value == self._node), None):
+            self._node = None
+            self.press(digit)
 
     def give(self, command: AnyCommand) -> None:
         self._action.give(command)
