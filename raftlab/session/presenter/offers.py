@@ -158,14 +158,20 @@ class Offers:
         has_menu = self.player.lane.can_fork and not self.player.show.is_lecture
         return [word for word in self._commands() if has_menu and COMMAND_HINTS[word] == MORE]
 
-    def _forbidden(self) -> dict[str, str]:
-        """Return the key and the name of each action that an open task doesn't allow before its verdict."""
-        return dict({*COMMAND_HINTS.values()} - {COMMAND_HINTS[word] for word in self._commands()})
+    def _refusals(self) -> dict[str, str]:
+        """Return the keys whose commands aren't allowed now. Each key has a sentence that says so."""
+        commands, refusals = self._commands(), {}
+        for word, (key, action) in COMMAND_HINTS.items():
+            if key != "m" and word not in commands:
+                refusals[key] = tr("This task doesn't allow the action “{action}”.", action=action)
+        if not self.more_commands():
+            refusals["m"] = tr("There are no more actions here.")
+        return refusals
 
     def allowed(self, hints: Iterable[Key]) -> tuple[Key, ...]:
-        """Return each hint once, without the commands that an open task doesn't allow."""
-        hidden = {*self._forbidden(), *(() if self.more_commands() else MORE[:1])}
-        return tuple(self._named(it) for it in dict.fromkeys(hints) if it[0] not in hidden)
+        """Return each hint once, without the commands that aren't allowed now."""
+        refusals = self._refusals()
+        return tuple(self._named((key, words)) for key, words in dict.fromkeys(hints) if key not in refusals)
 
     def _named(self, hint: Key) -> Key:
         """Return the hint. If its key is `m`, and offers only one action, name this action."""
@@ -174,11 +180,8 @@ class Offers:
         return (hint[0], labels[0]) if len(labels) == 1 else hint
 
     def refusal(self, key: str) -> str:
-        """If the key gives a command that an open task doesn't allow, return a sentence that says so."""
-        if key == MORE[0] and not self.more_commands():
-            return tr("There are no more actions here.")
-        action = self._forbidden().get(key)
-        return tr("This task doesn't allow the action “{action}”.", action=action) if action else ""
+        """If the key's command isn't allowed now, return a sentence that says so. Otherwise return ""."""
+        return self._refusals().get(key, "")
 
     def is_stuck(self) -> bool:
         """Return whether the teacher's actions have left no majority, and no question is still to come."""
