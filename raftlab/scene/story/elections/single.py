@@ -121,11 +121,11 @@ def _add_refusals(walk: Walk, election: Election, no: list[Refusal]) -> None:
         who, position = [it.node for it in same], max(it.position for it in same)
         text = tr("{who} do not vote for {node}.") if len(who) > 1 else tr("{who} does not vote for {node}.")
         text = text.format(who=list_or_count(who), node=election.node)
-        so_far = walk.timeline.index_at(walk.timeline.time_of(position))
-        ignoring = [it.node for it in no if it.is_silent and it.position <= so_far] if same[0].is_silent else []
-        if walk.timeline.header.source == "hashicorp-raft":  # This library answers "no" instead.
-            ignoring = []
-        if ignoring:
+        ignoring = list[str]()
+        # HashiCorp's library never ignores a request. It answers "no" instead.
+        if same[0].is_silent and walk.timeline.header.source != "hashicorp-raft":
+            so_far = walk.timeline.index_at(walk.timeline.time_of(position))
+            ignoring = [it.node for it in no if it.is_silent and it.position <= so_far]
             text = tr_count(
                 "{who} gets {node}'s request, but ignores it.", "{who} get {node}'s request, but ignore it.", len(who),
                 who=list_or_count(who), node=election.node,
