@@ -72,6 +72,8 @@ class Part(Struct):
     is_extra: bool = False  # The lecture ends before such a part. The teacher can choose it from the list.
     handout: tuple[tuple[int, str], ...] = ()  # The handout shows these beats (from 0), each with its own text.
     questions: tuple[str, ...] = ()  # Each line has a question and its answer.
+    first_slide: int = 0  # In a lesson, the part's first slide has this number, from 1.
+    lesson_slides: int = 0  # The whole lesson has this many slides.
 
     def title_slide(self, planned: Sequence[Part]) -> tuple[str, str]:
         """Return the title, and this part's place among the `planned` parts of its lecture."""

@@ -144,7 +144,7 @@ def lesson_parts(name: str) -> list[Part]:
     from raftlab.tutor.progress import Progress
 
     play = LessonPlay(*open_lesson(name), Progress())
-    found = []
+    found, count = [], 0
     while True:
         slides, task = solve_on_slides(play)
         show = SlideShow(slides, partial(add_slide_details, play.lesson, play.step))
@@ -157,15 +157,17 @@ def lesson_parts(name: str) -> list[Part]:
         # Leave out a step that shows the learner's result, because a lecture has no learner.
         if not any(isinstance(it, Result) for it in play.boards):
             found.append(Part(play.step.id, title, partial(Player, lane, show), notes=notes, task=task))
+            found[-1].first_slide, count = count + 1, count + len(slides)
         if not play.next():
             break
+    for part in found:
+        part.lesson_slides = count
     if found:
         alone = tr_count(
             "A student who works alone needs about {count} minute for this lesson.",
             "A student who works alone needs about {count} minutes for this lesson.",
             play.lesson.minutes,
         )
-        count = sum(len(it.open().show.beats) for it in found)
         in_class = tr("In class, plan more time: the lesson has {count} slides.", count=count)
         found[0].notes = f"{sentences(alone, in_class)}\n\n{found[0].notes}".strip()
     if found and (following := lesson_after(play.lesson.name)):

@@ -13,7 +13,7 @@ from raftlab.scene.colours import DARK, rgb
 from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
 from raftlab.scene.lecture.slides import with_fitting_bars
 from raftlab.scene.shapes import Box, Path, Shape
-from raftlab.session.parts import lecture_parts
+from raftlab.session.parts import lecture_parts, lesson_parts
 from raftlab.session.presenter import Presenter
 from tests.session.test_lesson_slides import after_keys, question_of, step_of, step_show, texts, words_at, words_on
 
@@ -61,6 +61,22 @@ def test_a_slow_request_does_not_reach_the_old_leader() -> None:
 
     assert "rival n2 n1" not in shapes(view)
     assert [it.flight.target for it in view.scene.flying if it.flight.is_slow] == ["n1"]
+
+
+def test_the_slides_of_a_lesson_have_numbers_from_the_first_to_the_last() -> None:
+    it, numbers = Presenter(lesson_parts("partial-partitions")), []
+    while not it.reply.message:
+        it.player.finish()
+        numbers.append(it.view().position)
+        it.press("pagedown")
+    count = len(set(numbers))
+
+    assert list(dict.fromkeys(numbers)) == [f"{number}/{count}" for number in range(1, count + 1)]
+
+
+@pytest.mark.parametrize(("keys", "has_number"), [("", True), ("3", True), ("?", False), ("3 c", False)])
+def test_the_help_and_the_steps_of_a_what_if_have_no_slide_number(keys: str, has_number: bool) -> None:
+    assert ("position" in shapes(after_keys("reads", "prove-it", keys).view())) == has_number
 
 
 def test_the_slide_that_names_a_vote_also_counts_it() -> None:

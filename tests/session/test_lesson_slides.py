@@ -81,7 +81,8 @@ def test_no_text_leaves_a_slide_or_covers_another_one(name: str) -> None:
     for part in parts_of(name):
         show = part.open().show
         for beat in range(len(show.beats)):
-            found = texts(LectureScreen(show.scene(beat, show.duration_ms(beat))))
+            position = f"{part.first_slide + beat}/{part.lesson_slides}"
+            found = texts(LectureScreen(show.scene(beat, show.duration_ms(beat)), position=position))
             near = ((a, b) for a, b in combinations(found, 2) if abs(a.y - b.y) < 50)
             wrong += [(part.name, beat, a.text, b.text) for a, b in near if covers(a, b)]
             wrong += [(part.name, it.text) for it in found if min(box(it)) < 0 or box(it)[2] > 1920 or it.y > 1060]

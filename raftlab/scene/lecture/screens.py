@@ -22,6 +22,8 @@ ON_A_PAGE: Final = 6
 """One page of the list shows this many scenes."""
 _LABEL_ROOM: Final = 520
 """The label "modified Raft" needs this width in the top line."""
+_POSITION_X: Final = 1496
+"""A slide's number begins here, just after the progress bar."""
 _KEYS_IN_LINE: Final = 7
 """The last line of hints has at most this many keys. The other keys take the place of the sentence."""
 
@@ -36,6 +38,7 @@ class LectureScreen(Struct, frozen=True):
         slide: A title slide has these two lines: a title, and a smaller line above it.
         heading: This title of the scene appears above the sentence.
         label: This golden label takes the place of the progress bar, unless keys or a message need that line.
+        position: This text, such as "8/88", says how far a lesson has come.
         is_rule: If true, the sentence is the scene's rule, and gets a frame.
         is_modified: If true, a label says that a rule of Raft is off.
         titles: These scenes are on the current page of the list. `pictures` has their previews.
@@ -53,6 +56,7 @@ class LectureScreen(Struct, frozen=True):
     slide: tuple[str, str] | None = None
     heading: str = ""
     label: str = ""
+    position: str = ""
     is_rule: bool = False
     is_modified: bool = False
     lacks_only_check_quorum: bool = False  # CheckQuorum is an extra rule, so the label doesn't say "modified Raft".
@@ -152,6 +156,8 @@ class LectureDrawing:
             moving.append(Text("message", 1, MARGIN, y, view.message, size, self.theme.ink))
         elif view.label and not view.keys:
             moving = [shape for shape in moving if not shape.key.startswith("beat")] + self._label(view.label)
+        if view.position:
+            moving = [*moving, *self._position(view.position, moving)]
         if view.node is not None:
             return Frame([*self._lit_row(view.scene, view.node), *frame.still], moving)
         return Frame(frame.still, moving)
@@ -182,6 +188,13 @@ class LectureDrawing:
             Box("title modified", 1, 1872 - width, 20, width, 42, 12, self.theme.bad),  # A projector can crop the edge.
             Text("title modified text", 1, 1852, 53, text, 34, self.theme.ground, "end", bold=True),
         ]
+
+    def _position(self, text: str, shapes: list[Shape]) -> list[Shape]:
+        """Draw the slide's number between the progress bar and the clock, unless a long text needs this room."""
+        bottom_line = (it for it in shapes if isinstance(it, Text) and it.y > 1008 and it.align == "start")
+        if any(it.x + width_of(it.text, it.size, bold=it.bold) > _POSITION_X - 24 for it in bottom_line):
+            return []
+        return [Text("position", 1, _POSITION_X, 1051, text, 36, self.theme.muted)]
 
     def _label(self, text: str) -> list[Shape]:
         return [

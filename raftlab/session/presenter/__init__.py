@@ -294,6 +294,8 @@ class Presenter:
         view = self.top.view()
         if view.scene is None or view.rules:
             return view
+        if self.part.lesson_slides and not self.player.has_acted:  # The teacher's own steps aren't slides.
+            view = replace(view, position=f"{self.part.first_slide + self.player.beat}/{self.part.lesson_slides}")
         view = replace(view, lacks_only_check_quorum=self.player.show.timeline.header.modified == ("no-check-quorum",))
         return replace(view, is_modified=self.player.has_modified_label(self.player.beat))
 
