@@ -63,6 +63,25 @@ def test_a_slow_request_does_not_reach_the_old_leader() -> None:
     assert [it.flight.target for it in view.scene.flying if it.flight.is_slow] == ["n1"]
 
 
+@pytest.mark.parametrize(
+    ("sentence", "arrows"),
+    [
+        ("n3 asks the others", {"rival n3 n1", "arrow n3 n2 vote?"}),
+        ("again", {"arrow n3 n1 vote?", "arrow n3 n2 vote?"}),
+    ],
+)
+def test_the_requests_of_a_deaf_node_arrive(sentence: str, arrows: set[str]) -> None:
+    found = shapes(slide("partial-partitions", "deaf-node", sentence))
+
+    assert arrows <= found.keys()
+    assert not [it for it in found if it.startswith("broken")]
+
+
+@pytest.mark.parametrize(("step", "role"), [("no-rest", "former"), ("calm", "follower")])
+def test_an_old_leader_stays_in_front_unless_both_other_nodes_are_there(step: str, role: str) -> None:
+    assert slide("partial-partitions", step, "steps down").scene.after.row("n1").role == role
+
+
 def test_the_slides_of_a_lesson_have_numbers_from_the_first_to_the_last() -> None:
     it, numbers = Presenter(lesson_parts("partial-partitions")), []
     while not it.reply.message:

@@ -14,6 +14,8 @@ from raftlab.scene.picture import MOST_ON_MAP, Picture
 from raftlab.scene.reach import loses_all
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from raftlab.core.model import Cluster
     from raftlab.scene.story import Beat
     from raftlab.trace import Timeline
@@ -21,7 +23,16 @@ if TYPE_CHECKING:
 
 def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation with the broken links inside each part of the network."""
+    act = _with_old_leader_in_front(act, beat, timeline)
     return _with_room_for_messages(act.changed(lambda it: _with_links(it, timeline.state(it.position))))
+
+
+def _with_old_leader_in_front(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Keep a leader that steps down at the left. Among the followers, its messages would cross the broken link."""
+    has_room = any(it.role == "follower" and it.name != beat.node for it in act.end.rows)
+    if beat.is_about("down.term") and has_room and _with_network(act.end, timeline).intact:
+        return replace(act, end=with_roles(act.end, {beat.node: "former"}))
+    return act
 
 
 def _with_room_for_messages(act: Act) -> Act:
@@ -53,6 +64,9 @@ def _with_links(picture: Picture, cluster: Cluster) -> Picture:
     links = [(a, b) for a, b in combinations([row.name for row in picture.rows], 2) if side[a] == side[b]]
     broken = [(a, b) for a, b in links if is_cut(a, b) or is_cut(b, a)]
     working = tuple(it for it in links if it not in broken)
+    asked = [{bar.node, name} for bar in picture.bars for name in bar.asked]
+    if len(broken) > 1 and all(set(it) in asked for it in broken):  # The requests of a deaf candidate still arrive.
+        return replace(picture, broken=tuple(broken), one_way=_one_way(broken, cluster))
     if len(broken) > 1:  # The arrows of an election leave room for only one link.
         picture = _without_arrows(picture)
     are_broken_both_ways = broken and all(is_cut(a, b) and is_cut(b, a) for a, b in broken)
@@ -68,8 +82,12 @@ def _with_links(picture: Picture, cluster: Cluster) -> Picture:
     has_links_from_middle = single in picture.rows[1:-1] and len(others) < len(broken)
     if len(others) > 1 and has_links_from_middle:
         return picture
-    one_way = tuple((a, b) for it in others for a, b in (it, it[::-1]) if not is_cut(b, a))
-    return replace(picture, broken=others, one_way=one_way)
+    return replace(picture, broken=others, one_way=_one_way(others, cluster))
+
+
+def _one_way(broken: Iterable[tuple[str, str]], cluster: Cluster) -> tuple[tuple[str, str], ...]:
+    """Return the broken direction of each link whose other direction works."""
+    return tuple((a, b) for it in broken for a, b in (it, it[::-1]) if not cluster.is_cut(b, a))
 
 
 def with_network(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -77,9 +95,7 @@ def with_network(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
     Links across a partition line don't count. With too many nodes, or with a one-way link, nothing changes.
     """
-    if beat.is_about("down.term") and _with_network(act.end, timeline).intact:
-        # Among the followers, the old leader's messages would cross the broken link. So this node stays at the left.
-        act = replace(act, end=with_roles(act.end, {beat.node: "former"}))
+    act = _with_old_leader_in_front(act, beat, timeline)
     return _with_room_for_messages(act.changed(lambda it: _with_network(it, timeline)))
 
 
