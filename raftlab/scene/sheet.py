@@ -29,7 +29,7 @@ class Box(Struct, frozen=True):
     With the look "filled" or "dashed", the cell looks like a log entry of the term `colour`.
     With the look "node", the cell is round, like a node.
     With the look "bar", it shows a bar and then its text. `part` is the bar's length, from 0 to 1.
-    If `part` is higher, the bar is too long for its scale, and is drawn with a break.
+    If `part` is higher, the bar is too long for its scale, and ends in dashes.
     `start` is the length of the gap before the bar.
     With `starts_with_term`, the text has the form "term 2: y=5". The site shows the term above the command.
     If the terminal has no room for `text`, it shows `short_text`, unless that is empty.

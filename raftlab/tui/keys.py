@@ -28,8 +28,8 @@ _ALWAYS: Final = ("q", "?")
 _FOR_HARD_TASKS: Final = ("do('hint')", "do('reset')")
 """In a lesson, the keys of these two actions stay in the line, even if other keys must disappear."""
 
-_CHANGES: Final = ("ask_for(", "open_menu(")
-"""The actions that change a cluster begin like this."""
+_CHANGES: Final = ("ask_for(", "open_menu(", "board(")
+"""The actions that change a cluster or a board begin like this."""
 
 _DISPLAY: Final = {
     "right": "→", "left": "←", "up": "↑", "down": "↓", "question_mark": "?", "slash": "/", "colon": ":", "plus": "+",

@@ -27,6 +27,7 @@ _MOST_IN_NARROW_LINE: Final = 2
 SHORT_LABELS: Final = {
     tr("check my answer"): tr_as("key", "check"),
     tr("show the solution"): tr_as("key", "solution"),
+    tr("jump by seconds"): tr_as("key", "jump"),
 }
 SAVINGS: Final = ("do('back')", "do('space')", "quit")
 """If the last line is too long, it leaves out the keys of these actions, in this order. `?` still lists them."""
@@ -67,8 +68,7 @@ def is_crowded(screen: LearnScreen) -> bool:
 def key_rows(screen: LearnScreen) -> int:
     """Return how many lines the keys get. If the window is high enough, a task with many commands gets two lines."""
     is_narrow = screen.size.width < _WIDE and len(screen.play.allowed) > _MOST_IN_NARROW_LINE
-    is_full = is_crowded(screen) or (is_narrow and screen.text.has_spare_line)
-    return 2 if is_full and not screen.controls.on_board and screen.size.height >= _HIGH else 1
+    return 2 if (is_crowded(screen) or is_narrow) and screen.size.height >= _HIGH else 1
 
 
 def first_keys(screen: LearnScreen) -> list[Binding]:

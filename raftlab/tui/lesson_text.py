@@ -23,8 +23,6 @@ if TYPE_CHECKING:
 REPEATED: Final = tr("You have finished this lesson before. `n` skips one step, and `N` skips the finished steps.")
 _ABOVE_TABLE: Final = 4
 """The sentences of a board need this many lines."""
-_AROUND_TASK: Final = 5
-"""The title needs one line, a remark needs two, and the keys need two."""
 _WIDTH_BESIDE: Final = 41
 """Beside the picture, raftlab.tcss gives the text this width, without its border."""
 
@@ -92,14 +90,6 @@ class LessonText:
     @property
     def _is_unanswered(self) -> bool:
         return self._screen.controls.asks and not self._screen.controls.reply()
-
-    @property
-    def has_spare_line(self) -> bool:
-        """Whether the task and a remark fit below the picture, even if the keys get a second line."""
-        screen, pane = self._screen, self._screen.query_one(LessonPane)
-        explanation, goal, *_ = step_parts(screen.controls, is_tight=True)
-        task = pane.height_of([*explanation, *goal], screen.size.width)
-        return task + len(screen.pictures.tables().rows) + LEAST_PICTURE + _AROUND_TASK <= screen.size.height
 
     def show(self) -> None:
         screen, pane = self._screen, self._screen.query_one(LessonPane)

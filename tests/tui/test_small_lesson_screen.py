@@ -302,8 +302,8 @@ async def test_the_goal_stays_visible_when_an_animation_takes_lines_from_the_tex
     ("lesson", "step", "keys", "top"),
     [
         ("reads", 3, "p enter n", "Now cause a stale read"),
-        ("single-server-changes", 2, "slash 1 enter n", "Here a safety rule"),
-        ("single-server-changes", 2, "slash 1 enter", "Commit two different entries"),
+        ("single-server-changes", 2, "slash 1 enter n", "Commit two different entries"),
+        ("single-server-changes", 2, "slash 1 enter", "First cut n2 and n3 off"),
     ],
 )
 async def test_while_you_act_the_task_begins_with_a_whole_paragraph(
@@ -546,6 +546,10 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
         ("partition-recovery", 3, "1 enter 2 enter", ["1  ✗", "2  ✗"]),
         ("odd-node-sizing", 2, "", ["b back", "q quit"]),
         ("tuning", 4, "", ["b back", "q quit"]),
+        ("partial-partitions", 2, "", ["m hand over", "space play", "b back", "q quit"]),
+        ("etcd-from-zero", 3, "", ["r start", "b back", "q quit"]),
+        ("a-real-outage", 4, "", ["←→ jump", "b back", "q quit"]),
+        ("reads", 3, "", ["m read a value", "t retry", "b back", "q quit"]),
         ("odd-node-sizing", 7, "1 enter", ["s solution", "b back"]),
         ("log-replication", 12, "h h h t", ["solution", "b back", "q quit"]),
         ("disks", 4, "", ["e election", "x repair", "space", "h hint", "t retry  b back  q quit  ? keys"]),
@@ -870,10 +874,10 @@ async def test_enter_works_half_a_second_after_a_result(monkeypatch: pytest.Monk
         assert screen.play.index == 8
 
 
-async def test_a_bar_that_is_too_long_for_its_scale_has_a_break_mark() -> None:
+async def test_a_bar_that_is_too_long_for_its_scale_ends_in_dashes() -> None:
     screen = screen_at("reads", 9)
     async with showing(lambda: screen, WIDE) as (app, pilot):
         screen.give(SetClock("n2", 2_000_000))
         await pilot.press("n", "space", "n")
 
-        assert "//" in words_in(app, "#tables")
+        assert "━━━ ━ ━ ━" in words_in(app, "#tables")

@@ -124,7 +124,7 @@ async def test_m_says_why_its_only_command_is_impossible(monkeypatch) -> None:
 
 async def test_the_key_to_try_again_and_the_key_to_leave_both_stay() -> None:
     async with showing(lambda: screen_at("exactly-once", 3), (80, 24)) as (app, _):
-        assert words_in(app, "KeyLine").strip().endswith("t retry  q quit  ? keys")
+        assert words_in(app, "KeyLine").strip().endswith("t retry   b back   q quit   ? keys")
 
 
 async def test_help_lists_only_the_keys_that_the_step_allows() -> None:

@@ -116,8 +116,9 @@ class _Table:
                 canvas.text(x, y, "━" * length, palette.lines[colour])
             else:
                 canvas.block(x, y, length, palette.fills[colour], high=high)
-            if box.part > 1:
-                canvas.text(x + length * 5 // 6, y, "//", palette.ink, palette.ground, BOLD)
+            if box.part > 1:  # The bar ends in dashes, because it would go on.
+                for gap in range(length)[-6::2]:
+                    canvas.fill(x + gap, y - high, 1, 3 if high else 1, palette.ground)
             x += length + 1
         if box.look in SHAPE_LOOKS:
             x += (width - cells(box.text)) // 2
