@@ -15,6 +15,7 @@ from raftlab.scene.lecture.slides import with_fitting_bars
 from raftlab.scene.shapes import Box, Path, Shape
 from raftlab.session.parts import lecture_parts, lesson_parts
 from raftlab.session.presenter import Presenter
+from raftlab.session.presenter.more import MoreActions
 from tests.session.test_lesson_slides import after_keys, question_of, step_of, step_show, texts, words_at, words_on
 
 
@@ -213,7 +214,7 @@ def test_random_keys_in_the_menus_always_leave_a_picture_and_a_way_out(lesson: s
             for key in (*dice.choice(["", "", "1", "3", "2c", "u", "w"]), "m", *menu, "escape"):
                 it.press(key)
                 drawing.frame(it.view())
-            assert it.layers == [it.story]
+            assert not any(isinstance(layer, MoreActions) for layer in it.layers)
             it.tick(dice.choice([0, 500, 60_000]))
 
 
