@@ -1,18 +1,21 @@
 """What teachers need in a hall: true arrows, keys for the tasks, and pictures that the last row can read."""
 
 from math import dist
+from random import Random
 
 import pytest
 from msgspec.structs import replace
 
 from raftlab.content import data_path
+from raftlab.core.commands import AnyCommand, Read, SetLink, TakeSnapshot, TransferLeadership
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK, rgb
 from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
 from raftlab.scene.lecture.slides import with_fitting_bars
 from raftlab.scene.shapes import Box, Path, Shape
-from raftlab.session.parts import lecture_parts
+from raftlab.session.parts import lecture_parts, lesson_parts
 from raftlab.session.presenter import Presenter
+from raftlab.session.presenter.more import MoreActions
 from tests.session.test_lesson_slides import after_keys, question_of, step_of, step_show, texts, words_at, words_on
 
 
@@ -59,6 +62,41 @@ def test_a_slow_request_does_not_reach_the_old_leader() -> None:
 
     assert "rival n2 n1" not in shapes(view)
     assert [it.flight.target for it in view.scene.flying if it.flight.is_slow] == ["n1"]
+
+
+@pytest.mark.parametrize(
+    ("sentence", "arrows"),
+    [
+        ("n3 asks the others", {"rival n3 n1", "arrow n3 n2 vote?"}),
+        ("again", {"arrow n3 n1 vote?", "arrow n3 n2 vote?"}),
+    ],
+)
+def test_the_requests_of_a_deaf_node_arrive(sentence: str, arrows: set[str]) -> None:
+    found = shapes(slide("partial-partitions", "deaf-node", sentence))
+
+    assert arrows <= found.keys()
+    assert not [it for it in found if it.startswith("broken")]
+
+
+@pytest.mark.parametrize(("step", "role"), [("no-rest", "former"), ("calm", "follower")])
+def test_an_old_leader_stays_in_front_unless_both_other_nodes_are_there(step: str, role: str) -> None:
+    assert slide("partial-partitions", step, "steps down").scene.after.row("n1").role == role
+
+
+def test_the_slides_of_a_lesson_have_numbers_from_the_first_to_the_last() -> None:
+    it, numbers = Presenter(lesson_parts("partial-partitions")), []
+    while not it.reply.message:
+        it.player.finish()
+        numbers.append(it.view().position)
+        it.press("pagedown")
+    count = len(set(numbers))
+
+    assert list(dict.fromkeys(numbers)) == [f"{number}/{count}" for number in range(1, count + 1)]
+
+
+@pytest.mark.parametrize(("keys", "has_number"), [("", True), ("3", True), ("?", False), ("3 c", False)])
+def test_the_help_and_the_steps_of_a_what_if_have_no_slide_number(keys: str, has_number: bool) -> None:
+    assert ("position" in shapes(after_keys("reads", "prove-it", keys).view())) == has_number
 
 
 def test_the_slide_that_names_a_vote_also_counts_it() -> None:
@@ -122,8 +160,62 @@ def test_an_unfinished_action_changes_nothing(keys: str) -> None:
     assert (it.player.has_acted, it.top) == (False, it.story)
 
 
-def test_the_menu_says_why_a_node_cannot_be_chosen() -> None:
-    assert "n2: is the leader already" in words_on(after_keys("reads", "prove-it", "m 3 2").view())
+@pytest.mark.parametrize("keys", ["m 3 2", "2 m 3"])
+def test_the_menu_says_why_a_node_cannot_be_chosen_and_waits_for_another_node(keys: str) -> None:
+    it = after_keys("reads", "prove-it", keys)
+    assert "n2: is the leader already" in words_on(it.view())
+    assert list(dict(it.view().keys)) == ["1", "3"]
+
+    it.press("3")
+
+    assert [action.command for action in it.player.actions] == [TransferLeadership("n3")]
+
+
+def test_a_menu_without_a_possible_choice_does_not_open() -> None:
+    it = after_keys("joint-consensus", "remove-leader", "vote m 1 2")
+    it.player.go(next(at for at, beat in enumerate(it.player.show.beats) if beat.is_about("down.term")))
+
+    it.press("m")
+
+    assert it.reply.message == "You can't do this now: this action needs a leader."
+    assert it.top is it.story
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "keys", "command"),
+    [
+        ("reads", "prove-it", "3 m 3", TransferLeadership("n3")),
+        ("reads", "prove-it", "1 3 m 1", Read("x", "n3")),
+        ("reads", "prove-it", "3 m escape m 5 1", TakeSnapshot("n1")),
+        ("partial-partitions", "calm", "vote 2 m", TransferLeadership("n2")),
+        ("partial-partitions", "deaf-node", "vote 2 m 3 2", SetLink("n2", "n3", cut=True)),
+    ],
+)
+def test_the_key_m_acts_on_the_chosen_node(lesson: str, step: str, keys: str, command: AnyCommand) -> None:
+    assert [it.command for it in after_keys(lesson, step, keys).player.actions] == [command]
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step"),
+    [
+        ("reads", "provoke"),
+        ("partial-partitions", "calm"),
+        ("partial-partitions", "deaf-node"),
+        ("joint-consensus", "empty-node"),
+        ("snapshots", "force"),
+    ],
+)
+def test_random_keys_in_the_menus_always_leave_a_picture_and_a_way_out(lesson: str, step: str, full: bool) -> None:
+    drawing = LectureDrawing(DARK)
+    for seed in range(60 if full else 4):
+        it, dice = after_keys(lesson, step, "vote"), Random(seed)
+        for _ in range(5):
+            menu = dice.choices([*"1122334459aa", "enter", "enter"], k=dice.randint(1, 4))
+            for key in (*dice.choice(["", "", "1", "3", "2c", "u", "w"]), "m", *menu, "escape"):
+                it.press(key)
+                drawing.frame(it.view())
+            assert not any(isinstance(layer, MoreActions) for layer in it.layers)
+            it.tick(dice.choice([0, 500, 60_000]))
 
 
 def test_a_node_that_has_not_joined_cannot_be_chosen() -> None:
