@@ -193,7 +193,7 @@ def test_nobody_commits_the_joint_entry_if_two_new_voters_crash_at_the_question(
 def test_removed_nodes_have_a_label_that_learners_lack() -> None:
     removed, learners = (scene_after("joint-consensus", it, "").after.rows for it in ("steps down", "get the log"))
 
-    assert [it.group for it in removed[:4]] == ["n1: removed", "removed, unaware", "removed, unaware", ""]
+    assert [it.group for it in removed[:4]] == ["removed", "removed, unaware", "removed, unaware", ""]
     assert not any(it.group for it in learners)
 
 

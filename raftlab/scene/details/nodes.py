@@ -33,9 +33,7 @@ def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Label each node that a committed list of members has just removed. Say if the node doesn't know this."""
 
     def label(node: Node) -> str:
-        if node.name in voters_of(node.config):
-            return tr("removed, unaware")
-        return tr("{node}: removed", node=node.name)
+        return tr("removed, unaware") if node.name in voters_of(node.config) else tr("removed")
 
     def labelled(picture: Picture) -> Picture:
         nodes = timeline.state(picture.position).nodes.values()
