@@ -348,7 +348,7 @@ KINDS: Final = {
     "commits": (tr("The commit index of {nodes}"), _commits),
     "remembers": (tr("node"), _remembers),
     "keys": (tr("The newest value in the cluster"), _keys),
-    "sessions": (tr("The list on each node"), _sessions),
+    "sessions": (tr("What each node remembers"), _sessions),
     "voters": (tr("The list of voters on {nodes}"), _voters),
     "hears": (tr("The working links of {nodes}"), _hears),
     "clients": (tr("What the clients know"), _clients),

@@ -515,7 +515,7 @@ def test_the_many_keys_of_a_task_dont_hide_its_goal() -> None:
         ("exactly-once", "again", "n2 commits", "n3 hasn't heard of the commit yet"),
         ("exactly-once", "session", "The answer is B:", "request number `#1`"),
         ("exactly-once", "session", "Alice repeats request #1", "#1 term 1 add x 1"),
-        ("exactly-once", "session", "So the node doesn't run", "the node's list already has `#1`"),
+        ("exactly-once", "session", "So the node doesn't run", "the node already remembers `#1`"),
         ("exactly-once", "safe-command", "Goal:", "`if x==2 then x=2`"),
         ("a-real-outage", "the-line", "Goal:", "received a MsgAppResp message with higher term"),
         ("a-real-outage", "unknown", "Goal:", "slow fdatasync"),
@@ -735,7 +735,7 @@ def test_the_last_row_can_read_a_request_number_and_the_list_of_a_node() -> None
 def test_the_list_from_a_snapshot_appears_only_after_the_question() -> None:
     it = step_of("exactly-once", "exam-snapshot")
     show = it.player.show
-    assert "The list on each node" not in words_on(LectureScreen(question_of(show)))
+    assert "What each node remembers" not in words_on(LectureScreen(question_of(show)))
 
     it.player.go(next(at for at, beat in enumerate(show.beats) if "The snapshot has saved" in beat.reason))
 
