@@ -77,7 +77,7 @@ def pictures(name: str, step: int) -> list[str]:
         ("uses", 6, "missing"),
         ("snapshots", 1, "4 5 6 7 8"),
         ("final-exam", 5, "+n4 +n5"),
-        ("single-server-changes", 7, "-n1"),
+        ("single-server-changes", 8, "-n1"),
         ("partition-recovery", 1, "Alice ┈"),
     ],
 )
@@ -146,7 +146,7 @@ def test_a_step_ends_with_the_picture_that_its_explanation_is_about(name: str, s
 
 
 def test_the_lesson_about_the_bug_of_2015_says_which_nodes_disagree() -> None:
-    show = at("single-server-changes", 6)
+    show = at("single-server-changes", 7)
     show.answer("wins")
     show.finish()
 
@@ -885,7 +885,7 @@ def test_a_task_that_needs_a_test_asks_for_an_entry() -> None:
 
 
 def test_the_refusal_of_an_early_membership_change_stays_on_the_screen() -> None:
-    controls = LessonControls(at("single-server-changes", 9).play, lambda: None)
+    controls = LessonControls(at("single-server-changes", 10).play, lambda: None)
     remove, *_, add = controls.play.step.solution
 
     controls.give(remove.command)
@@ -985,7 +985,7 @@ def test_the_bars_count_like_a_node_that_merges_old_and_new_voters() -> None:
 
 
 def test_the_learner_sees_the_commit_of_a_membership_change_before_the_next_turn() -> None:
-    show = at("single-server-changes", 9)
+    show = at("single-server-changes", 10)
     show.do(ChangeMembers(voters=("n1", "n2"), learners=("n4",)))
     show.finish()
 
@@ -1200,7 +1200,7 @@ def test_a_table_shows_the_right_answer(name: str, step: int, result: str) -> No
 
 @pytest.mark.parametrize(
     ("name", "step", "label"),
-    [("disks", 7, "modified Raft"), ("single-server-changes", 5, "modified Raft"), ("commit", 9, "")],
+    [("disks", 7, "modified Raft"), ("single-server-changes", 6, "modified Raft"), ("commit", 9, "")],
 )
 def test_a_table_about_a_wrong_rule_has_a_label(name: str, step: int, label: str) -> None:
     show = at(name, step)
@@ -1266,7 +1266,7 @@ def test_the_captions_about_a_read_name_the_reader(step: int, client: str) -> No
 
 
 def test_the_story_of_july_2015_stops_at_the_two_lists() -> None:
-    assert captions_of("single-server-changes", 5)[-1] == "n2 commits its list: n2, n3 and n4."
+    assert captions_of("single-server-changes", 6)[-1] == "n2 commits its list: n2, n3 and n4."
 
 
 def captions_of(name: str, step: int) -> list[str]:
@@ -1861,7 +1861,7 @@ def test_no_caption_begins_with_the_bare_name_a() -> None:
 
 
 def test_a_removed_node_has_another_label_than_a_learner() -> None:
-    show = at("single-server-changes", 9)
+    show = at("single-server-changes", 10)
     show.do(ChangeMembers(("n1", "n2"), ("n4",)))
 
     labels = {it.name: it.group for it in show.players[0].scene().after.rows}  # The change isn't committed yet.

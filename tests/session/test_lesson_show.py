@@ -985,7 +985,7 @@ def test_a_membership_change_without_a_beat_is_committed_before_the_next_change(
         told(show)
 
     assert show.play.verdict is not None
-    assert show.play.session.state().nodes["n1"].commit_index == 4
+    assert show.play.session.state().nodes["n1"].commit_index == 5
 
 
 @pytest.mark.parametrize("step", ["who-knows", "who-tells", "crash-it-now", "own-term"])

@@ -104,7 +104,7 @@ async def test_a_short_table_stays_visible_above_a_long_text() -> None:
 
 
 async def test_the_table_shows_the_lists_of_two_leaders_before_and_after_a_change() -> None:
-    async with showing(lambda: screen_at("single-server-changes", 5), SMALL) as (app, pilot):
+    async with showing(lambda: screen_at("single-server-changes", 6), SMALL) as (app, pilot):
         assert "n2 uses the list (n1 n2 n3 n4)" in " ".join(words_on(app).split())
 
         await pilot.press("2", "enter", "n")
