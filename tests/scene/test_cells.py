@@ -205,6 +205,15 @@ def test_bars_with_different_counts_have_one_label(labels: list[str], count: str
     assert any(line.startswith(f"  {count}  ") for line in drawn), drawn
 
 
+def test_a_narrow_slot_shows_no_half_frame_beside_a_name() -> None:
+    voters = tuple(f"n{it}" for it in range(1, 8))
+    picture = Picture(tuple(map(Row, voters)), bars=(Bar("n1", voters, ("n1", "n6"), twice="n6"),))
+
+    drawn = CellDrawing(80, 14, DARK).draw(still(picture)).lines()
+
+    assert any(line.startswith("  n1  n6  [ ]") for line in drawn), drawn
+
+
 def test_options_without_room_are_left_to_the_screen() -> None:
     question = Question(("One.", "Two.", "Three.", "Four."), 1)
     picture = Picture((Row("n1"), Row("n2", "leader"), Row("n3")))

@@ -87,14 +87,14 @@ def _paint_bar(painting: Painting, bar: Bar, y: int, title: str) -> None:
             name = f"×{short_name(bar.forgotten)}"
         if is_forgotten or (name and bar.counted[slot] == bar.twice):
             canvas.frame(x, y, width, palette.bad, high=places.high)
-            canvas.text(x + (width - len(name)) // 2, y, name, palette.bad, style=BOLD)
+            _name_in_frame(canvas, x, y, width, name, palette.bad)
         elif name and bar.has_ticks and not bar.blocked:
             ticked = f"✓{name}" if len(name) < int(step) - 1 else name  # A plain name looks like a node.
             ballot(canvas, x, y, width, ticked, term, palette, high=places.high)
         else:
             ink = palette.lines[term] if slot < len(bar.counted) + bar.coming else palette.slot
             canvas.frame(x, y, width, ink, high=places.high, dashed=bool(name and bar.blocked))
-            canvas.text(x + max(0, width - len(name)) // 2, y, name[-width:], palette.ink, style=BOLD)
+            _name_in_frame(canvas, x, y, width, name[-width:], palette.ink)
     colour = palette.gold if bar.shows_success else palette.lines[hue(bar.blocked)] if bar.shows_block else palette.ink
     for line in range(y - places.edge, y + places.edge + 1):
         canvas.text(edges[need], line, "┃", colour, style=BOLD)
@@ -103,6 +103,12 @@ def _paint_bar(painting: Painting, bar: Bar, y: int, title: str) -> None:
         x = max(MARGIN - 1, min(edges[need] - cells(title) // 2, MARGIN + places.bar - cells(title)))
         ink, style = (colour, BOLD) if bar.shows_success or bar.shows_block else (palette.muted, 0)
         canvas.text(x, y - 1 - places.edge, title, ink, style=style)
+
+
+def _name_in_frame(canvas: Canvas, x: int, y: int, width: int, name: str, ink: str) -> None:
+    """Draw a name. If it covers one side of its frame, hide the other side, too: "n6]" would look like a name."""
+    name = name.ljust(width) if name and len(name) == width - 1 else name
+    canvas.text(x + (width - len(name)) // 2, y, name, ink, style=BOLD)
 
 
 def ballot(canvas: Canvas, x: int, y: int, width: int, name: str, term: int, palette: Palette, *, high: bool) -> None:
