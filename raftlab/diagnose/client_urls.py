@@ -42,7 +42,9 @@ class ClientUrls:
         urls, self._replacements = usable_urls(logged, nodes), dict[str, str]()
         self._has_tls = bool(logged) and all(it.startswith("https:") for it in logged.values())
         if len(urls) == len(nodes) > 1:
-            self._replacements[EACH_NODE] = fill(tr("`endpoint status` asks {nodes}."), {"nodes": [*urls]})
+            self._replacements[EACH_NODE] = fill(
+                tr("The command's list has the client URLs of {nodes}, from the log files."), {"nodes": [*urls]}
+            )
             self._replacements["EACH_NODE"] = ",".join(urls.values())
         if any(it.kind in kinds_with("data-can-differ") for it in findings):
             return

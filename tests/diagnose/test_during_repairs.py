@@ -42,7 +42,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "last-containers-replaced-and-alone", "last-containers-hide-an-alarm", "restored-without-the-added-node",
 "late-leader-is-removed", "last-containers-alarm-removed", "last-containers-damaged-34",
 "last-containers-majority-returns", "only-the-joiner", "added-voter-and-stopped-leader", "only-the-moved-node",
-"only-the-follower-of-a-copy",
+"only-the-follower-of-a-copy", "voter-added-long-before", "alarm-returns", "alarm-removed-too-early",
 "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
@@ -71,6 +71,10 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("added-voter-and-stopped-leader", "n3, was stopped with a signal, so leader n2", "test the connection from"),
         ("only-the-moved-node", "first: n3 has the new peer URL", "first: If you didn't plan"),
         ("only-the-follower-of-a-copy", "or a second process used n2's ID", "n2 was no longer the leader"),
+        ("voter-added-long-before", "n3, was stopped with a signal, so leader n1", "Also found"),
+        ("voter-added-long-before", "At the end of these files, nobody can write", "whether writes succeed"),
+        ("alarm-returns", "removed the alarm at 01:56:15, but it was on again at 01:56:25", "from 01:55:20 on"),
+        ("alarm-removed-too-early", "`etcdctl defrag` shrinks only one node's file", "alarm disarm"),
         ("last-containers-replaced-and-alone", "n2 seems to lead the cluster of n2 and n3", "n2 was removed"),
         ("last-containers-hide-an-alarm", "An alarm from before these files can still be on", "seems to be over"),
         ("restored-without-the-added-node", "The restored cluster doesn't contain 91f3aa", "was a mistake: “Somebody"),
@@ -387,6 +391,14 @@ def test_the_main_finding_shows_no_rebuild_if_a_start_is_enough(tmp_path: Path) 
     assert "Start n3 with its old data" in text
     assert "--all-steps" in text
     assert "snapshot restore" not in text
+
+
+def test_the_terminal_shows_the_step_to_which_the_advice_jumps() -> None:
+    logs = [str(it) for it in sorted((OUTAGES.parent / "late-repairs" / "one-restored").iterdir())]
+
+    text = " ".join(CliRunner().invoke(main, ["diagnose", *logs]).stdout.split())
+
+    assert re.search(r"go to step (\d)\..* \1\. Other files or old data", text)
 
 
 def test_a_second_finding_shows_no_rebuild_if_no_data_is_damaged() -> None:

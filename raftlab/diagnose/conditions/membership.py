@@ -69,7 +69,7 @@ def add_refused_member(case: Case) -> None:
 def find_silent_new_voter(case: Case) -> bool:
     """Find a new voter that doesn't answer, if the leader steps down only because the majority now needs this voter."""
     history = case.history
-    added = history.last("voters", case.node, case.start_us - _CHANGE_TO_STEP_DOWN, case.start_us)
+    added = history.last("voters", case.node, end_us=case.start_us)
     role = history.last_with_leader(case.node, added.at_us) if added and case.has("lost_majority") else None
     # After a start, a node logs old membership changes again.
     if not (added and role) or history.first("started", case.node, role.at_us + 1, added.at_us):

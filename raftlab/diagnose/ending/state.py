@@ -250,10 +250,15 @@ def _has_just_lost_its_leader(history: ClusterHistory, node: str, leader: Sign |
 
 def _failed_searches(history: ClusterHistory, nodes: list[str]) -> list[Sign]:
     """Return the periods at the end of the files in which a running node starts elections, but finds no leader."""
-    running = (it for it in nodes if not history.final_stop(it))
-    searches = (it for node in running if (it := history.period("search", node, history.end_us, ELECTION_TIME)))
-    failed = (it for it in searches if it.tries and not it.is_back)
+    searches = (it for node in nodes if not history.final_stop(node) and (it := history.last("search", node)))
+    failed = (it for it in searches if it.tries and not it.is_back and history.end_us - it.end_us <= _longest_wait(it))
     return [it for it in failed if not history.first("follows", it.node, it.end_us + 1)]
+
+
+def _longest_wait(search: Sign) -> int:
+    """Return how many microseconds the node can wait until its next try. A long election timeout makes tries rare."""
+    usual_us = (search.end_us - search.at_us) // search.tries if search.tries >= OFTEN else 0
+    return max(ELECTION_TIME, usual_us)
 
 
 def _is_replaced(history: ClusterHistory, node: str) -> bool:

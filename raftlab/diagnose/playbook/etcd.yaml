@@ -521,7 +521,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         purpose: add-node
         removes_node: true
         command: *add-again
-        reason: &start-again "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then move {node}'s data directory to another place, if it exists. Start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
+        reason: &start-again "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed.\nWhen both commands have worked, move {node}'s data directory to another place, if it exists. Start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
       - <<: *before-rebuild
         text: "{?can_need_rebuild}Rebuild the cluster: without {too_damaged}, too few voters can start. First stop all nodes and clients, and copy each node's data directory."
       - <<: *before-rebuild
@@ -752,6 +752,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl endpoint status --cluster -w table
       reason: Otherwise the alarm returns. Restart only one node at a time.
     - {text: "{?!back}Remove the alarm.", command: etcdctl alarm disarm}
+    - text: "{?back}Check that each node's `DB SIZE` is far below its `--quota-backend-bytes` (2 GiB by default). Otherwise the alarm returns."
+      command: etcdctl endpoint status --cluster -w table
+      reason: "`etcdctl defrag` shrinks only one node's file. Run it for each node with a large file, one at a time. A node doesn't answer during its `defrag`."
     - text: Turn on `--auto-compaction-retention`. Raise `--quota-backend-bytes` only if the database is still near its limit.
       reason: For example, `--auto-compaction-retention=1h` deletes history that is older than one hour. Give all nodes the same `--quota-backend-bytes`. If one node's database is full, the alarm affects the whole cluster.
   each-alone:
@@ -922,7 +925,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       purpose: add-node
       removes_node: true
       command: *add-again
-      reason: &join-old-cluster "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
+      reason: &join-old-cluster "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed.\nWhen both commands have worked, start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
     - <<: *restore-forced
       text: "{?only_one}{?!old_side}{?!empty}{?old_needs_node}Make sure that {node} runs and still has your keys. Save one snapshot of {node} with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
     - <<: *put-keys
@@ -1319,7 +1322,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "Measure the speed of the <same_trouble:disk|disks> on {same_trouble}."
       command: curl -s {client_url}/metrics | grep -E 'wal_fsync.*(0.008"|count)'
       reason: Run this command twice, one minute apart. It counts all fsyncs of etcd's log (`_count`), and those that took at most 8 ms (`le="0.008"`). Subtract the first results from the second results. If over 1% of the fsyncs in this minute took longer, the disk is probably too slow.
-    - text: "{?!already_down}{node}'s disk is still slow at {disk_still_slow.time}, so {node}'s clients can get timeouts. If the other nodes answer quickly, send the clients there."
+    - text: "{?!already_down}{node}'s disk was still slow at {disk_still_slow.time}. While it is slow, {node}'s clients can get timeouts. If the other nodes answer quickly, send the clients there."
     - {text: "Look for disk errors in the kernel's log, at about {time}.", command: journalctl -t kernel}
     - text: Move other programs to another disk, or give etcd its own SSD.
     - text: "{?already_down}Until {node}'s disk is fast again, don't stop any other node, for example for an update."

@@ -78,7 +78,7 @@ advice:
     - text: "{?!back}Start {to_restart}, unless you know that <to_restart:its|their> data is damaged or missing."
       purpose: start
       starts: [to_restart]
-      risk: &keep-disks "If a node can't start, keep its disk. With 3 or more voters, some confirmed writes can be on this disk, but on no running node."
+      risk: &keep-disks "If a node can't start, keep its disk: it can have confirmed writes that the running nodes lack."
       reason: When a majority is running, the cluster works again without your help. If a node has lost its data, keep the data of all other nodes. It can be newer than your backup.
     - {<<: *why-ended, text: "{?!back}Find out why {ended_without_reason} stopped."}
     - text: "{?!back}{?!learners}When the cluster works again, add a new node in place of {removed}."

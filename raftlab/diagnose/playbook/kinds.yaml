@@ -323,7 +323,7 @@ no-space:
   about: cluster
   add: [add_full_database, add_end_of_alarm]
   headline: ["The database was full (NOSPACE) on {low_limit}, which had a lower size limit than other nodes.", "{?defragmented}The database became full (NOSPACE). The NOSPACE alarm stayed on after a defragmentation.", "The database was full (NOSPACE)."]
-  effect: ["{?can_be_split}At {time}, the cluster of {first} refuses writes.", "{?limit}Nobody could write from {time} to {back.time}.", "{?owner}Nobody could write from {time} to {back.time}.", "Nobody could write until {back.time}. This began at {time} or earlier.", "{?limit}etcd refuses writes from {time} on.", "{?owner}etcd refuses writes from {time} on.", "etcd refuses writes at {time}. This can have begun earlier."]
+  effect: ["{?can_be_split}At {time}, the cluster of {first} refuses writes.", "{?limit}Nobody could write from {time} to {back.time}.", "{?owner}Nobody could write from {time} to {back.time}.", "Nobody could write until {back.time}. This began at {time} or earlier.", "etcd refused writes at {time}. Somebody removed the alarm at {removed.time}, but it was on again at {last.time}.", "{?limit}etcd refuses writes from {time} on.", "{?owner}etcd refuses writes from {time} on.", "etcd refuses writes at {time}. This can have begun earlier."]
   steps:
     first: ["The database of {first} reaches its limit of {limit}. etcd then turns on an alarm.", "The database of {owner} reaches its limit.", "{first} reports a full database, but doesn't say on which node."]
     back: *disarmed
@@ -585,7 +585,7 @@ key-usage:
   about: cluster
   each: address
   add: [add_certificate_owner, add_all_owners]
-  headline: ["The certificates of {owners} or their CAs didn't allow the usage `clientAuth`.", "{owner}'s certificate or its CA didn't allow the usage `clientAuth`.", "The certificate from {sender} or its CA didn't allow the usage `clientAuth`."]
+  headline: ["{owners} had certificates or CAs that didn't allow the usage `clientAuth`.", "{owner}'s certificate or its CA didn't allow the usage `clientAuth`.", "The certificate from {sender} or its CA didn't allow the usage `clientAuth`."]
   effect: *refuse
   steps:
     first: "{first} refuses the certificate: `incompatible key usage`."
@@ -847,8 +847,8 @@ file-limit:
     - "{node} reported a problem with the limit for open files and connections."
   together: ["{?ran_out}{nodes} ran out of open files.", "{nodes} reported a problem with the limit for open files and connections."]
   effect:
-    - "{?ran_out}{node} stops at {exits.time}, and restarts at {back.time}. Perhaps clients couldn't connect to {node} even before this stop."
-    - "{?ran_out}{?ends_at_once}{node} stops at {exits.time}. Perhaps clients couldn't connect to {node} even before this stop."
+    - "{?ran_out}{node} stopped with an error at {exits.time}, and restarted at {back.time}. Perhaps clients couldn't connect to {node} even before this stop."
+    - "{?ran_out}{?ends_at_once}{node} stopped with an error at {exits.time}. Perhaps clients couldn't connect to {node} even before this stop."
     - *stops-and-restarts
     - *stops-at-once
     - *stops-later
@@ -1402,7 +1402,7 @@ late-answers:
     - "{?one_moment}{node} stepped down at {lost_majority.time}."
     - "{?one_moment}At {time}, {node} finds no leader."
     - "{?works_again}{node} stepped down at {lost_majority.time}."
-    - "{node} stepped down at {lost_majority.time}. Until at least {end}, {node} found no new leader."
+    - "{node} stepped down at {lost_majority.time}. At {end}, it still had no leader."
     - "{node} asks for votes at {time}. At {end}, it still has no leader."
   steps:
     late:
