@@ -50,4 +50,4 @@ def test_all_nodes_with_a_wrong_key_usage_are_named(refusal: str, is_same: bool,
 
     text = answer(f"{first}; 15 a {refusal}; 15 c gets-error a {BAD}", tmp_path)
 
-    assert ("The certificates of a and c or their CAs didn't allow the usage" in text) == is_same
+    assert ("a and c had certificates or CAs that didn't allow the usage" in text) == is_same

@@ -176,7 +176,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("two-replaced", "n2 and n3 joined the cluster again after their removal", "is down"),
         ("only-warnings-with-restart", "dc7a4b probably crashed", "was running, but"),
         ("address-gone", "has the address `10.9.9.9`", "Correct the setting"),
-        ("disk-stays-slow", "n1's disk is still slow at 12:47:39", "Before this trouble"),
+        ("disk-stays-slow", "n1's disk was still slow at 12:47:39", "Before this trouble"),
         (
             "read-only-after-kill",
             "n2 could not start, because its file system was read-only",
@@ -393,12 +393,13 @@ def test_the_main_finding_shows_no_rebuild_if_a_start_is_enough(tmp_path: Path) 
     assert "snapshot restore" not in text
 
 
-def test_the_terminal_shows_the_step_to_which_the_advice_jumps() -> None:
+def test_the_advice_does_not_jump_to_a_step_that_the_terminal_hides() -> None:
     logs = [str(it) for it in sorted((OUTAGES.parent / "late-repairs" / "one-restored").iterdir())]
 
     text = " ".join(CliRunner().invoke(main, ["diagnose", *logs]).stdout.split())
 
-    assert re.search(r"go to step (\d)\..* \1\. Other files or old data", text)
+    assert "after this step, you don't need a rebuild" in text
+    assert "go to step" not in text
 
 
 def test_a_second_finding_shows_no_rebuild_if_no_data_is_damaged() -> None:

@@ -181,4 +181,4 @@ def test_the_advice_tests_the_connection_to_a_node_that_was_not_stopped(tmp_path
 def test_the_first_step_without_a_majority_says_to_keep_the_disks(stops: str, tmp_path: Path) -> None:
     first = found(tmp_path, f"healthy{stops}", elections("b")).findings[0].do_first[0]
 
-    assert "on this disk, but on no running node" in first.risk
+    assert "writes that the running nodes lack" in first.risk

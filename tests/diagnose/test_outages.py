@@ -110,7 +110,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("copyhalf-35", "At 01:14:43, n3 became the leader with this ID."),
         ("copyhalf-35", "01:14:02  n3 gets a signal, and starts to shut down."),
         ("copyhalf-35", "5. If n2 crashes with `tocommit` at its start, restart the leader."),
-        ("nofile-34", "n1 stops at 01:11:41"),
+        ("nofile-34", "n1 stopped with an error at 01:11:41"),
         ("majority-35/n1.log.gz", "raftlab found no log lines from n2 or n3."),
         ("oneway-35/n2.log.gz", "n2 could not hear leader n1."),
         ("../etcd/asym_deaf-zap351", "n2 started elections although the cluster had a leader"),

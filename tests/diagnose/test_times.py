@@ -39,7 +39,7 @@ def test_the_time_without_a_leader_is_named_whatever_the_cause_is() -> None:
 def test_the_remarks_do_not_repeat_the_time_without_a_leader() -> None:
     found = diagnosed(OUTAGES / "addstop-35")
 
-    assert "n1 found no new leader" in found.findings[0].effect
+    assert "it still had no leader" in found.findings[0].effect
     assert "no leader" not in found.remarks
 
 

@@ -66,8 +66,6 @@ def _in_safe_order(known: Evidence, finding: Finding, findings: tuple[Finding, .
     finding = with_other_voters_first(known, finding, findings)
     finding = with_safe_stops(known, finding, findings)
     finding = with_split_warning(known, finding)
-    if any(it.skips_through for it in finding.do_first):
-        return finding  # A step names a later step by its number, so the terminal must show all steps.
     return _with_last_resort(known, _with_rebuild_as_last_resort(finding, findings), findings)
 
 

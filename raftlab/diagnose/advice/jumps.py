@@ -20,7 +20,9 @@ def with_jumps(finding: Finding) -> Finding:
             continue
         goal = numbers[last + 1 :]
         jump = tr("If this step has repaired the cluster, skip the remaining steps.")
-        if goal and action.purpose == "check-keys":
+        if actions[last].is_last_resort and not action.is_last_resort:  # The terminal hides these steps and numbers.
+            jump = tr("If the cluster works after this step, you don't need a rebuild.")
+        elif goal and action.purpose == "check-keys":
             jump = tr("If the old keys are there, go to step {number}.", number=goal[0])
         elif goal:
             jump = tr("If this step has repaired the cluster, go to step {number}.", number=goal[0])
