@@ -92,7 +92,8 @@ def test_three_rows_show_the_broken_link_the_bridge_and_pre_vote() -> None:
         picture = story.act(number).end
 
         assert picture.broken or any(map(picture.is_cut, picture.rows))
-        assert picture.intact == (() if story.act(number).flights else (("n1", "n2"), ("n2", "n3")))
+        has_message = any(it.stays for it in story.act(number).flights)
+        assert picture.intact == (() if has_message else (("n1", "n2"), ("n2", "n3")))
         assert {"PreVote on" in it.remark for it in picture.rows} == {number >= switch}
 
 

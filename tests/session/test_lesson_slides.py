@@ -882,8 +882,7 @@ def shapes_at(lesson: str, step: str, sentence: str) -> dict[str, Shape]:
 def test_a_request_that_arrives_has_no_cross_from_the_broken_way_back() -> None:
     shapes = shapes_at("reads", "no-votes", "n3 asks the others")
 
-    assert "rival n3 n1" in shapes
-    assert [key for key in shapes if "broken" in key or key == "head n1 n3"] == []
+    assert min(shapes["broken n1 n3 cross"].points[::2]) > max(shapes["rival n3 n1"].points[::2]) + 20
 
 
 def test_the_lease_of_an_old_leader_is_not_in_the_column_of_an_entry() -> None:

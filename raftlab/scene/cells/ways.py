@@ -170,6 +170,9 @@ def paint_links(painting: Painting) -> bool:
     # A cross on the way back from a node that ignores a request would look like a lost answer.
     unused = [{name, bar.node} for bar in picture.bars for name in bar.asked if name in picture.ignoring]
     broken = tuple(it for it in broken if {*it} not in unused)
+    lost = [it for it in picture.lost_answers() if {*it} not in unused]
+    if lost and {*map(frozenset, lost)} == {*map(frozenset, broken)} and _paint_ways_back(painting, lost):
+        return True
     # The longest link goes outside, so that it crosses no other link.
     links = sorted(picture.working or broken, key=lambda it: abs(ends[it[0]][1] - ends[it[1]][1]))
     lines, signs, has_room = dict[Point, int](), dict[Point, str](), True
@@ -206,6 +209,25 @@ def paint_links(painting: Painting) -> bool:
     for x, y in (ends[it] for it in picture.refused if picture.working and ends[it][0] == last):
         canvas.text(x + 1 - cells(NO), y, NO, painting.palette.ink, style=BOLD)  # There is no arrow for this answer.
     return has_room
+
+
+def _paint_ways_back(painting: Painting, ways: Sequence[tuple[str, str]]) -> bool:
+    """Draw a short broken arrow from each voter, beside its candidate's request. Return whether all have room."""
+    places, signs = painting.places, list[tuple[int, int, str]]()
+    followers = {it.name for it in painting.picture.rows if it.role == "follower"}
+    for voter, candidate in ways:
+        y, end = painting.y[voter], painting.y[candidate]
+        step = 1 if y < end else -1
+        if voter in followers:
+            signs.append((places.message_columns[1] - 4, y + step, "<╌×╌╌"))
+        else:
+            x, top = places.leader_x + places.leader_width // 2, (y + end) // 2
+            signs += [(x, top - step, "┆"), (x, top, "×"), (x, top + step, "v" if y < end else "^")]
+    if not all(painting.canvas.is_free(x, y, len(text)) for x, y, text in signs):
+        return False
+    for x, y, text in signs:
+        painting.canvas.text(x, y, text, painting.palette.bad)
+    return True
 
 
 def _add_trail(lines: dict[Point, int], points: Sequence[Point]) -> None:

@@ -36,7 +36,7 @@ def _with_old_leader_in_front(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 
 def _with_room_for_messages(act: Act) -> Act:
-    return act.changed(lambda it: replace(it, intact=())) if act.flights else act
+    return act.changed(lambda it: replace(it, intact=())) if any(it.stays for it in act.flights) else act
 
 
 def with_working_links(act: Act, beat: Beat, timeline: Timeline) -> Act:

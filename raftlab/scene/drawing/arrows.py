@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Final
 from raftlab.language import tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.drawing.layout import CROWN_ROOM, Layout
-from raftlab.scene.drawing.parts import arrow_shapes, draw_tag, draw_tall_tag, points_of, tag_width
+from raftlab.scene.drawing.parts import arrow_shapes, draw_cross, draw_tag, draw_tall_tag, points_of, tag_width
 from raftlab.scene.measure import baseline, size_to_fit, two_lines
 from raftlab.scene.picture import ASK, IGNORED, NO, YES
-from raftlab.scene.shapes import DOTTED, Path, Shape, Text
+from raftlab.scene.shapes import DASHED, DOTTED, Path, Shape, Text
 
 if TYPE_CHECKING:
     from raftlab.scene.picture import Arrow, Row
@@ -26,12 +26,45 @@ def draw_link_head(layout: Layout, source: str, target: str) -> Path:
         points = (*points[2:], *points[:2])
     if layout.picture.working:  # Several links share an end, so the head goes to the middle.
         points = points[: len(points) // 4 * 2 + 4]
+    colour = layout.theme.muted if layout.picture.working else layout.theme.bad
+    return _head(f"head {source} {target}", points, colour)  # not translated
+
+
+def _head(key: str, points: tuple[float, ...], colour: str) -> Path:
     tip = complex(*points[-2:])  # As complex numbers, points can be turned by a multiplication.
     back = complex(*points[-4:-2]) - tip
     left, right = (tip + back / abs(back) * complex(16, it) for it in (-14, 14))
     head = left.real, left.imag, tip.real, tip.imag, right.real, right.imag
-    colour = layout.theme.muted if layout.picture.working else layout.theme.bad
-    return Path(f"head {source} {target}", 1, head, colour, 5)
+    return Path(key, 1, head, colour, 5)
+
+
+def draw_way_back(layout: Layout, voter: str, candidate: str) -> list[Shape]:
+    """Draw the broken link from a voter to a candidate. It runs beside the arrow of the vote request."""
+    key = f"broken {voter} {candidate}"  # not translated
+    row, y, end_y = layout.rows[voter], layout.y[voter], layout.y[candidate]
+    side, end_x = copysign(1, end_y - y), layout.places.leader_x + layout.half_width(layout.rows[candidate]) + 26
+    if row.role == "follower":  # The cross is beside the request's label, where no arrow is.
+        x, y = layout.x(row) - layout.half_width(row) - 12, y + side * min(60, layout.row_height / 2)
+        cross, turn = (x - 60, y), max(end_x + 40, x - 100)
+        points = (x, y, *points_of(curve(turn, y, end_x, end_y + side * 34)))
+    else:
+        points = link_points(layout, voter, candidate)
+        if len(points) == 4:  # The request is a straight line, too.
+            x, (top, bottom) = points[0] + 44, points[1::2]
+            points = (x, top, x, bottom) if side > 0 else (x, bottom, x, top)
+        cross = middle_of(points)
+    red = layout.theme.bad
+    return [
+        Path(key, 1, points, red, 5, DASHED),
+        draw_cross(key, layout.theme, *cross),
+        _head(f"{key} head", points, red),  # not translated
+    ]
+
+
+def middle_of(points: tuple[float, ...]) -> tuple[float, float]:
+    """Return the x and the y of a path's middle."""
+    x, y = ((it[len(it) // 2] + it[(len(it) - 1) // 2]) / 2 for it in (points[::2], points[1::2]))
+    return x, y
 
 
 def link_points(layout: Layout, one: str, other: str) -> tuple[float, ...]:

@@ -107,6 +107,7 @@ def draw_node(layout: Layout, row: Row) -> list[Shape]:
         found.append(Circle(f"{key} dot", 1, dot_x, dot_y, dot, theme.ground, rim, 3))
     term_ink = theme.muted if crashed else theme.ink
     found.append(draw_label(f"{key} term", dot_x, dot_y + 13, term_text(row.term), 38, term_ink))
+    found += _question_mark(layout, row, x - radius * 0.8 - 6, dot_y)  # At the top, it would touch another node's term.
     return found + _badge(layout, row, x + radius * 0.74, y - radius * 0.7, radius * 0.35)
 
 
@@ -162,12 +163,18 @@ def _draw_crown(layout: Layout, row: Row, x: float, y: float, size: float) -> Pa
     return Path(f"{row.name} crown", 1, points, colour, 4, fill=colour)
 
 
-def _badge(layout: Layout, row: Row, x: float, y: float, radius: float) -> list[Shape]:
-    """Draw a node's status: a cross after a crash, a square after a stop, a pause sign, or "?" for PreVote."""
+def _question_mark(layout: Layout, row: Row, x: float, y: float) -> list[Shape]:
+    """Draw "?" on a node that asks for pre-votes."""
+    if not (row.status == "up" and row.is_pre_candidate and row.shown_role == "candidate"):
+        return []
     theme, key = layout.theme, f"{row.name} badge"  # not translated
-    if row.status == "up" and row.is_pre_candidate and row.shown_role == "candidate":
-        mark = draw_label(f"{key} mark", x + 6, y + 8, "?", 36, theme.ground)
-        return [Circle(key, 1, x + 6, y - 5, 22, theme.ink, theme.ground, 4), mark]
+    mark = draw_label(f"{key} mark", x, y + 13, "?", 36, theme.ground)
+    return [Circle(key, 1, x, y, 22, theme.ink, theme.ground, 4), mark]
+
+
+def _badge(layout: Layout, row: Row, x: float, y: float, radius: float) -> list[Shape]:
+    """Draw a node's status: a cross after a crash, a square after a stop, or a pause sign."""
+    theme, key = layout.theme, f"{row.name} badge"  # not translated
     if row.status == "up" or row.never_ran:
         return []
     arm = radius * 0.42
@@ -206,7 +213,7 @@ def _draw_pill(layout: Layout, row: Row, x: float, y: float) -> list[Shape]:
         ys = [(layout.y[it.name], it.role) for it in layout.picture.rows if it.role != "follower"]
         is_tight = any(b - a < 110 and role in ("leader", "old") for (a, _), (b, role) in pairwise(ys))
         found.append(_draw_crown(layout, row, *((x + width / 2 + 48, y - 8) if is_tight else (x, top - 12)), 36))
-    return found + _badge(layout, row, left + width, top, 16)
+    return found + _question_mark(layout, row, left + width + 6, top - 5) + _badge(layout, row, left + width, top, 16)
 
 
 def term_text(term: int | None) -> str:

@@ -15,7 +15,9 @@ from raftlab.scene.drawing.arrows import (
     draw_link_head,
     draw_refusal,
     draw_rival_requests,
+    draw_way_back,
     link_points,
+    middle_of,
 )
 from raftlab.scene.drawing.bars import draw_bars, draw_client
 from raftlab.scene.drawing.checks import draw_check
@@ -118,15 +120,16 @@ def _about_terms(layout: Layout) -> list[Shape]:
 def _links(layout: Layout) -> list[Shape]:
     """Draw the links that the picture lists as broken or as working."""
     picture, theme = layout.picture, layout.theme
-    # If only the way back is broken, a vote request arrives. A cross on its arrow would say that it is lost.
-    asked = {(name, bar.node) for bar in picture.bars for name in bar.asked}
-    hidden = {way for it in picture.one_way if it in asked and picture.broken for way in (it, it[::-1])}
+    # These links get their own place, because a cross on a request's arrow would say that the request is lost.
+    hidden = {way for it in picture.lost_answers() for way in (it, it[::-1])}
     links = (it for it in picture.broken if it not in hidden)
     broken = {f"broken {a} {b}": link_points(layout, a, b) for a, b in links}  # not translated
-    working = picture.working or (() if picture.arrows() or picture.refused else picture.intact)
+    has_election = picture.arrows() or picture.refused or any(it.asked for it in picture.bars)
+    working = picture.working or (() if has_election else picture.intact)
     return [
         *(it for key, points in broken.items() for it in _broken_link(layout, key, points)),
         *(draw_link_head(layout, *it) for it in picture.one_way if it not in hidden),
+        *(it for way in picture.lost_answers() if way[0] not in picture.ignoring for it in draw_way_back(layout, *way)),
         *(Path(f"link {a} {b}", 1, link_points(layout, a, b), theme.muted, 4) for a, b in working),
     ]
 
@@ -134,7 +137,7 @@ def _links(layout: Layout) -> list[Shape]:
 def _broken_link(layout: Layout, key: str, points: tuple[float, ...]) -> list[Shape]:
     """Draw a dashed line with a cross in its middle. Without the cross, the line would look like a connection."""
     xs, ys = points[::2], points[1::2]
-    x, y = ((it[len(it) // 2] + it[(len(it) - 1) // 2]) / 2 for it in (xs, ys))
+    x, y = middle_of(points)
     if len(points) == 4 and x != layout.places.leader_x and any(abs(y - it) < 32 for it in layout.y.values()):
         y -= layout.row_height / 3  # A straight link passes a node's empty place. A cross there would mean this node.
     elif xs[0] != xs[-1] and any(abs(y - layout.y[it.voter]) < 32 for it in layout.picture.arrows()):
