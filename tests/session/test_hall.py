@@ -12,7 +12,7 @@ from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK, rgb
 from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
 from raftlab.scene.lecture.slides import with_fitting_bars
-from raftlab.scene.shapes import Box, Path, Shape
+from raftlab.scene.shapes import Box, Circle, Path, Shape
 from raftlab.session.parts import lecture_parts, lesson_parts
 from raftlab.session.presenter import Presenter
 from raftlab.session.presenter.more import MoreActions
@@ -71,11 +71,32 @@ def test_a_slow_request_does_not_reach_the_old_leader() -> None:
         ("again", {"arrow n3 n1 vote?", "arrow n3 n2 vote?"}),
     ],
 )
-def test_the_requests_of_a_deaf_node_arrive(sentence: str, arrows: set[str]) -> None:
-    found = shapes(slide("partial-partitions", "deaf-node", sentence))
+def test_the_requests_of_a_deaf_node_arrive_beside_its_broken_links(sentence: str, arrows: set[str]) -> None:
+    view = slide("partial-partitions", "deaf-node", sentence)
+    found, terminal = shapes(view), "".join(CellDrawing(80, 12, DARK).draw(view.scene).lines()[2:])
 
-    assert arrows <= found.keys()
-    assert not [it for it in found if it.startswith("broken")]
+    assert arrows | {"broken n1 n3 cross", "broken n2 n3 cross"} <= found.keys()
+    assert terminal.count("vote?") == terminal.count("×") == 2
+
+
+def test_the_good_link_of_a_node_without_the_entry_is_drawn() -> None:
+    assert "link n2 n3" in shapes(slide("partial-partitions", "left-behind", "has a good link to n2"))
+
+
+def test_no_grey_link_runs_beside_the_requests_of_a_handover() -> None:
+    assert not [it for it in shapes(slide("partial-partitions", "calm", "n2 asks")) if it.startswith("link")]
+
+
+def test_a_question_mark_does_not_touch_the_term_of_the_node_above() -> None:
+    found = shapes(slide("partial-partitions", "stuck", "Only n5 could win"))
+    mark, term = found["n3 badge"], found["n2 dot"]
+
+    assert dist((mark.x, mark.y), (term.x, term.y)) > mark.radius + term.radius
+
+
+@pytest.mark.parametrize(("step", "sentence"), [("left-behind", "Does n3 get"), ("check-quorum", "is a rule")])
+def test_the_table_of_links_leaves_room_for_round_nodes(step: str, sentence: str) -> None:
+    assert isinstance(shapes(slide("partial-partitions", step, sentence))["n1 disc"], Circle)
 
 
 @pytest.mark.parametrize(("step", "role"), [("no-rest", "former"), ("calm", "follower")])
