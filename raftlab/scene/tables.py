@@ -121,8 +121,8 @@ def _commits(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[
 
 def _remembers(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
     for node in map(timeline.state(position).nodes.get, table.names):
-        if node is None or node.status is CRASHED:
-            yield (Box(_DOWN if node else _NONE, "muted"),)
+        if node is None:
+            yield (Box(_NONE, "muted"),)
             continue
         term, vote = (node.disk.term, node.disk.vote) if node.disk else (node.current_term, node.voted_for)
         saved = tr("saved entries: {saved} of {count}", saved=node.durable_index, count=node.log.last_index)

@@ -116,7 +116,7 @@ class HomeScreen(Screen[None]):
 
     def unused_symbols(self) -> list[str]:
         """Return the symbols that the help window leaves out, because a newcomer doesn't know their words yet."""
-        return ["● ✎ ⚑", "?n3  2", "┆n4  2┆"]
+        return ["● ✎ ⚑", "n1  2", "?n3  2", "┆n4  2┆", "t3 x=5", "x=6"]
 
     def compose(self) -> ComposeResult:
         yield TitleLine(id="title")

@@ -204,7 +204,7 @@ async def test_the_first_help_has_no_words_from_late_lessons() -> None:
         text = " ".join(piece.text for line in app.screen.lines() for piece in line)
 
     assert "the leader" in text
-    assert not any(word in text for word in ("PreVote", "voter", "breakpoint"))
+    assert not any(word in text for word in ("PreVote", "voter", "breakpoint", "term"))
 
 
 async def test_the_help_keeps_the_chosen_lesson_and_ends_its_number() -> None:

@@ -394,6 +394,14 @@ def test_each_column_of_the_table_of_disks_has_a_heading():
     ]
 
 
+def test_the_table_of_disks_shows_the_disk_of_a_crashed_node():
+    learner = at("disks", "two-leaders")
+    learner.use("Crash n2")
+    row = [it for it in learner.view.walk() if it.tag == "tr"][-1]
+
+    assert [cell.text for cell in row.children] == ["n2", "term 1", "voted for n1", "empty log"]
+
+
 def area_of(learner):
     return next(it.attributes["data-area"] for it in learner.view.walk() if it.label == "The cluster").split()
 
