@@ -665,7 +665,7 @@ def test_the_lesson_about_sessions_explains_a_crashed_nodes_filled_entry():
 @pytest.mark.parametrize(
     ("name", "step", "words"),
     [
-        ("why-logs", "more-than-half", "So far, only n1 knows of the commit"),
+        ("why-logs", "more-than-half", "so far, only n1 knows of the commit"),
         ("elections", "two-clients", "n1's log begins with x=7"),
         ("elections", "cable-repaired", "had different terms. So n1 replaced"),
     ],
