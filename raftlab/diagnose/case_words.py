@@ -26,8 +26,8 @@ from raftlab.language import sentences, tr
 MOST_STEPS: Final = 4
 """A finding shows at most this many steps, so that a reader can take it in at once."""
 _QUIET: Final = tr(
-    "raftlab finds no sign of life from {quiet} after {quiet.time}. "
-    "Perhaps {quiet} or its machine hangs, or its log file is incomplete."
+    "After {quiet.time}, raftlab finds no useful line from {quiet}. "
+    "Perhaps {quiet} or its machine began to hang, or its log file is incomplete."
 )
 _NOT_SLOW: Final = tr("On {not_slow}, raftlab found no slow request.")
 _STUCK: Final = tr("{stuck} has restarted and found a leader, but its first request still timed out at {stuck.time}.")

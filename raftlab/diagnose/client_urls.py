@@ -43,7 +43,7 @@ class ClientUrls:
         self._has_tls = bool(logged) and all(it.startswith("https:") for it in logged.values())
         if len(urls) == len(nodes) > 1:
             self._replacements[EACH_NODE] = fill(
-                tr("The command's list has the client URLs of {nodes}, from the log files."), {"nodes": [*urls]}
+                tr("The URLs after `--endpoints` belong to {nodes}. They come from the log files."), {"nodes": [*urls]}
             )
             self._replacements["EACH_NODE"] = ",".join(urls.values())
         if any(it.kind in kinds_with("data-can-differ") for it in findings):

@@ -20,6 +20,7 @@ _PYTEST_CALL: Final = re.compile(r"(?m)^(.+\.py):(\d+): ")
 _PYTEST_END: Final = re.compile(r"(?m)^.+\.py:\d+: ([A-Z]\w+)$")
 """A call has a file and a line. The end of a traceback has the last call, and the name of the exception."""
 _LIBRARY: Final = re.compile(r"/lib(64)?/(python|pypy)[\d.]*t?/|/(site|dist)-packages/|^<|\braftlab_recorder\.py$")
+_RAFT_FILE: Final = re.compile(r"(?i)raft|node|server")
 _TEST_FILE: Final = re.compile(r"(?i)(?<![a-z])test|conftest")
 
 
@@ -38,11 +39,12 @@ def python_exception(output: Path) -> Abort | None:
 
 
 def _is_callback(files: list[str]) -> bool:
-    """Return whether the calls leave a file, and come back to it. For example, a simulator checks what a node applies.
+    """Return whether a file calls the Raft, and the Raft calls back. For example, a simulator checks each apply.
 
     Such an exception stops the test in the middle of a step, and not after it has waited for a result.
     """
-    return any(it != files[-1] for it in files[files.index(files[-1]) :])
+    since_first_visit = files[files.index(files[-1]) :]
+    return any(it != files[-1] and _RAFT_FILE.search(it) and not _TEST_FILE.search(it) for it in since_first_visit)
 
 
 def _last_traceback(text: str) -> tuple[str, list[tuple[str, str]]]:

@@ -499,7 +499,8 @@ class Picture(Struct, frozen=True):
     def lost_answers(self) -> list[tuple[str, str]]:
         """Return each voter and candidate between which a vote request arrives, but the way back is broken."""
         ways = ((name, bar.node) for bar in self.bars for name in bar.asked)
-        return [it for it in ways if it in self.one_way and self.broken]
+        # Without broken links, `one_way` describes the working links.
+        return [it for it in ways if it in self.one_way] if self.broken else []
 
     def with_each_row(self, change: Callable[[Row], Row]) -> Picture:
         """Return the picture with `change(row)` in the place of each row."""

@@ -156,8 +156,9 @@ def lesson_parts(name: str) -> list[Part]:
         notes = "\n\n".join((sentences(*texts), *paragraphs(play.words.steps[play.step.id].right))).strip()
         # Leave out a step that shows the learner's result, because a lecture has no learner.
         if not any(isinstance(it, Result) for it in play.boards):
-            found.append(Part(play.step.id, title, partial(Player, lane, show), notes=notes, task=task))
-            found[-1].first_slide, count = count + 1, count + len(slides)
+            player = partial(Player, lane, show)
+            found.append(Part(play.step.id, title, player, notes=notes, task=task, first_slide=count + 1))
+            count += len(slides)
         if not play.next():
             break
     for part in found:

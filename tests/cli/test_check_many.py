@@ -782,7 +782,10 @@ def test_an_exception_in_the_raft_replaces_the_hint_about_a_follower(output: str
     assert ("`nextIndex`" in text) == (file == "test_raft.py")
 
 
-@pytest.mark.parametrize(("files", "stops"), [("sim raft sim", True), ("sim sim", False), ("run sim", False)])
+@pytest.mark.parametrize(
+    ("files", "stops"),
+    [("sim raft sim", True), ("raft sim", False), ("sim cases sim", False), ("sim test_raft sim", False)],
+)
 def test_an_assertion_in_a_callback_replaces_the_hint_about_a_follower(files: str, stops: bool) -> None:
     Path("run").write_text(recording(f"{STORED}; a commit=1; c term=1"))
     Path("output").write_text("".join(f'  File "{it}.py", line 9, in f\n' for it in files.split()) + "AssertionError\n")

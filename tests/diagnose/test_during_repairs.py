@@ -43,6 +43,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "late-leader-is-removed", "last-containers-alarm-removed", "last-containers-damaged-34",
 "last-containers-majority-returns", "only-the-joiner", "added-voter-and-stopped-leader", "only-the-moved-node",
 "only-the-follower-of-a-copy", "voter-added-long-before", "alarm-returns", "alarm-removed-too-early",
+"promoted-then-two-stop" (without the files of n3 and n4), "address-changed-back",
 "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
@@ -70,11 +71,13 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
     [
         ("added-voter-and-stopped-leader", "n3, was stopped with a signal, so leader n2", "test the connection from"),
         ("only-the-moved-node", "first: n3 has the new peer URL", "first: If you didn't plan"),
-        ("only-the-follower-of-a-copy", "or a second process used n2's ID", "n2 was no longer the leader"),
+        ("only-the-follower-of-a-copy", "Perhaps a second process used n2's ID", "n2 was no longer the leader"),
         ("voter-added-long-before", "n3, was stopped with a signal, so leader n1", "Also found"),
         ("voter-added-long-before", "At the end of these files, nobody can write", "whether writes succeed"),
         ("alarm-returns", "removed the alarm at 01:56:15, but it was on again at 01:56:25", "from 01:55:20 on"),
-        ("alarm-removed-too-early", "`etcdctl defrag` shrinks only one node's file", "alarm disarm"),
+        ("alarm-removed-too-early", "first delete old history with `etcdctl compact", "alarm disarm"),
+        ("promoted-then-two-stop", "Leader n1 lost its majority", "added a new node, but it didn't answer"),
+        ("address-changed-back", "n3", "has the new peer URL"),
         ("last-containers-replaced-and-alone", "n2 seems to lead the cluster of n2 and n3", "n2 was removed"),
         ("last-containers-hide-an-alarm", "An alarm from before these files can still be on", "seems to be over"),
         ("restored-without-the-added-node", "The restored cluster doesn't contain 91f3aa", "was a mistake: “Somebody"),

@@ -232,7 +232,7 @@ def test_a_command_has_the_id_of_a_node_that_has_no_name(tmp_path: Path) -> None
     [
         (
             f"healthy; {HUNG}",
-            "^b could not reach a majority.*no sign of life from a after 02:00:05",
+            "^b could not reach a majority.*After 02:00:05, raftlab finds no useful line from a",
             "can still have a leader",
         ),
         ("0 b voters 10 11 12; 1 b follows a 2; 20 b is-refused c; 25 b stops", "02:00:25: b gets a signal", "is down"),

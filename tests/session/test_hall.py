@@ -71,12 +71,17 @@ def test_a_slow_request_does_not_reach_the_old_leader() -> None:
         ("again", {"arrow n3 n1 vote?", "arrow n3 n2 vote?"}),
     ],
 )
-def test_the_requests_of_a_deaf_node_arrive_beside_its_broken_links(sentence: str, arrows: set[str]) -> None:
+@pytest.mark.parametrize("height", [12, 13, 18, 24])
+def test_the_requests_of_a_deaf_node_arrive_beside_its_broken_links(
+    sentence: str, arrows: set[str], height: int
+) -> None:
     view = slide("partial-partitions", "deaf-node", sentence)
-    found, terminal = shapes(view), "".join(CellDrawing(80, 12, DARK).draw(view.scene).lines()[2:])
+    found, terminal = shapes(view), "".join(CellDrawing(80, height, DARK).draw(view.scene).lines()[2:])
 
     assert arrows | {"broken n1 n3 cross", "broken n2 n3 cross"} <= found.keys()
     assert terminal.count("vote?") == terminal.count("×") == 2
+    assert "^" not in terminal  # n3 is the lowest node, so a broken way back points down.
+    assert found["broken n1 n3"].points[1] < found["broken n1 n3"].points[-1]
 
 
 def test_the_good_link_of_a_node_without_the_entry_is_drawn() -> None:

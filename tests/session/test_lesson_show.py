@@ -899,6 +899,15 @@ def test_after_the_start_of_a_rival_the_winner_first_asks_for_votes() -> None:
     assert told(show)[1:3] == [f"{node} starts a new election, and asks for votes." for node in ("n2", "n3")]
 
 
+def test_the_last_picture_and_its_table_agree_about_the_lease() -> None:
+    show = course_step("reads", "exam-restart")
+    show.answer("waits")
+    told(show)
+
+    assert show.players[0].scene().after.rows[0].remark == "lease: 210 ms left"
+    assert show.tables()[-1][-1].text == "n1: 90 ms  limit: 300 ms"
+
+
 def test_the_bars_show_that_a_lease_ends_before_a_node_can_vote() -> None:
     show = course_step("reads", "lease-rule")
     assert not any("305" in box.text for row in show.board.sheet.rows for box in row), "this is the answer"

@@ -157,7 +157,7 @@ def print_other_failures(runs: list[Run], explained: Run) -> None:
     """Print the path of the output for each other test that fails without a broken rule or a possible bug."""
     for test, each in by_test([it for it in runs if it.failed and not (it.first or it.has_possible_bug)]).items():
         if test != explained.test and os.path.isfile(file := each[0].stem + OUTPUT):
-            say(tr("raftlab can't explain this failure of {test}: {file}", test=test, file=file))
+            say(tr("{test} also has a failed run. Its output is in {file}", test=test, file=file))
 
 
 def _explanation(run: Run) -> list[tuple[str, str]]:

@@ -91,7 +91,7 @@ def _with_the_full_cluster(known: Evidence, finding: Finding) -> Finding:
 def _with_rebuild_as_last_resort(finding: Finding, findings: tuple[Finding, ...]) -> Finding:
     """If a finding has damaged no data, mark its rebuild as the last resort.
 
-    In the main finding, do this only if the advice first starts a node.
+    In the main finding, do this only if its advice starts a node, and no other finding needs a step of the rebuild.
     """
     first, last = finding.place_of("prepare-rebuild"), finding.place_of("restart-watchers")
     if first is None or last is None or finding.kind not in kinds_with("spares-the-node"):

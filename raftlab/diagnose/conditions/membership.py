@@ -70,9 +70,11 @@ def find_silent_new_voter(case: Case) -> bool:
     """Find a new voter that doesn't answer, if the leader steps down only because the majority now needs this voter."""
     history = case.history
     added = history.last("voters", case.node, end_us=case.start_us)
-    role = history.last_with_leader(case.node, added.at_us) if added and case.has("lost_majority") else None
-    # After a start, a node logs old membership changes again.
-    if not (added and role) or history.first("started", case.node, role.at_us + 1, added.at_us):
+    if not (added and case.has("lost_majority")):
+        return False
+    # After a start, a node logs old membership changes again. A change is new if the node already leads or follows.
+    worked = history.last_with_leader(case.node, added.at_us)
+    if not worked or history.first("started", case.node, worked.at_us + 1, added.at_us):
         return False
     silent = case.election.silent or _out_of_reach(case)
     old = set(history.voters(case.node, added.at_us - 1))
@@ -80,6 +82,8 @@ def find_silent_new_voter(case: Case) -> bool:
     case.membership.also_silent = [it for it in silent if it in old]
     if len(new) != 1 or history.about("connected", new[0], added.at_us, case.start_us):
         return False
+    if (before := history.last("voters", case.node, end_us=added.at_us - 1)) and new[0] in before.learners:
+        return False  # etcd promotes only a learner that answers.
     case.election.reached, case.election.needed = len(set(case.voters).difference(silent)), majority(len(case.voters))
     return is_majority(old.difference(silent), old) and case.mark("added", added)
 

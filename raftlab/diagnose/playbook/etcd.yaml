@@ -379,7 +379,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
           reason: |-
-            Each WAL can have confirmed writes that no database has. Did a node start with `--force-new-cluster`, or with empty, older or restored data, before this repair? Then give only one directory at a time, and begin with the data of the original cluster. Otherwise give one directory for each node, with spaces between them. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
+            Each WAL can have confirmed writes that no database has. Usually, replace OLD_DIR with the old directories of all nodes, with spaces between them. But during the outage, a node can have run with `--force-new-cluster`, or with empty, older or restored data. Then do this step once for each directory, and begin with the data of the original cluster. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
             Lines that begin with `#` don't run, but they can be confirmed writes. Remove the `#` before each command that you need. If two clusters have changed the same key, only your clients know which value is right.
             To run the commands, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`. From the snapshot until this run, clients must not write.
         - <<: *last-writes
@@ -754,7 +754,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "{?!back}Remove the alarm.", command: etcdctl alarm disarm}
     - text: "{?back}Check that each node's `DB SIZE` is far below its `--quota-backend-bytes` (2 GiB by default). Otherwise the alarm returns."
       command: etcdctl endpoint status --cluster -w table
-      reason: "`etcdctl defrag` shrinks only one node's file. Run it for each node with a large file, one at a time. A node doesn't answer during its `defrag`."
+      reason: "If a file is large, first delete old history with `etcdctl compact --physical REVISION`. REVISION is the current revision, from `etcdctl endpoint status -w json`. Then run `etcdctl defrag` for each node, one at a time. A node doesn't answer during its `defrag`."
     - text: Turn on `--auto-compaction-retention`. Raise `--quota-backend-bytes` only if the database is still near its limit.
       reason: For example, `--auto-compaction-retention=1h` deletes history that is older than one hour. Give all nodes the same `--quota-backend-bytes`. If one node's database is full, the alarm affects the whole cluster.
   each-alone:

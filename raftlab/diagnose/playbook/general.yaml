@@ -102,7 +102,7 @@ advice:
     - *start
     - text: "{node} has the new peer URL `{changed_url}`. Check whether the cluster has stored this URL."
       command: etcdctl member list -w table
-      reason: Other nodes use only the stored URL. If it is the old one, change it with `etcdctl member update`.
+      reason: Other nodes use only the stored URL. If the list shows another URL, change it with `etcdctl member update`.
     - text: "If you didn't plan this stop, find out who stopped {node}: a person, systemd, or a liveness probe."
   rolling-restart:
     - text: Check whether your team planned these restarts.
@@ -162,7 +162,7 @@ advice:
     - {text: "{?!has_recovered}{?!added}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader.", risk: *keep-disks}
     - {text: "Check that {silent_old_voters} <silent_old_voters:is|are> running. If a node has stopped, start it with its old data.", starts: [voters]}
     - text: "If {new_voter} has never run, start it with `--initial-cluster-state=existing`."
-      reason: "Somebody added node {new_voter} at {added.time}. The files show no successful connection to this node. If its address has a typing mistake, first start the other voters. Then remove {new_voter}."
+      reason: "Somebody added node {new_voter} at {added.time}. The files show no successful connection to this node. If its address is wrong, first start the other voters. Then you can correct the address, or remove {new_voter}."
     - &test-silent
       text: "{?!back}{silent_node} didn't answer. If it is running and not paused, test the connection from {node} to {silent_node}."
       command: *connect
@@ -198,6 +198,8 @@ advice:
   many-elections: &check-timeouts [{text: Check that the election timeouts are random and much longer than a round trip.}]
   late-answers: *check-timeouts
   stuck-followers:
+    - text: "Also give raftlab the log <missing_files:file|files> of {missing_files}."
+      reason: "Then raftlab can tell whether a second process uses {node}'s ID."
     - {text: "Check whether a disk hangs on {stuck}.", command: iostat -x 1 5; dmesg | tail, reason: "raftlab doesn't know the cause. But while a node waits for its disk, it can stop answering, and its timers can stop."}
     - text: "{?!back}If a disk hangs, repair its storage first. Don't delete the data on this disk."
     - text: "{?!back}If the disks work, restart {stuck} with <stuck:its|their> old data."

@@ -1457,7 +1457,7 @@ stuck-followers:
   when: [find_stuck_followers]
   unless: [cut]
   headline:
-    - "{?missing_files}{stuck} still followed {node}, but {node} asked for votes. Perhaps {stuck} hung, or a second process used {node}'s ID."
+    - "{?missing_files}{stuck} still followed {node}, but {node} asked for votes. Perhaps a second process used {node}'s ID, or {stuck} hung."
     - "{stuck} seemed to hang, and didn't notice that {node} was no longer the leader."
   effect: ["{?are_needed}So nobody could win an election. From {time} until at least {end}, nobody could write.", "From {time} to {end}, {node} asked for votes several times."]
   steps:

@@ -126,9 +126,9 @@ class RepairFacts:
 
     @property
     def changed_url(self) -> str:
-        """The node's last peer URL, if it had another one before, and the files show no `member update`."""
+        """The node's last peer URL, if it differs from the first one, and the files show no `member update`."""
         urls = [it.logged.value for it in self._history.settings("initial-advertise-peer-urls", self._case.node)]
-        return urls[-1] if len({*urls}) > 1 and not self._history.about("address-updated", self._case.node) else ""
+        return urls[-1] if urls[:1] != urls[-1:] and not self._history.about("address-updated", self._case.node) else ""
 
     @property
     def cannot_connect(self) -> bool:

@@ -68,7 +68,7 @@ def outage(cluster: EtcdCluster) -> Generator[str]:
     client.put("shop", "3")
     wait_for(lambda: "Candidate" in wait_for(follower.endpoint.status)["raftState"])
     yield tr(
-        "{follower} hears from no leader, and tries to get votes. {follower} has reached term {term} so far. Next, "
+        "{follower} hears from no leader, and tries to get votes. {follower} has already reached term {term}. Next, "
         "raftlab repairs the network. Does the leader step down?",
         follower=follower.name,
         term=_term(follower),

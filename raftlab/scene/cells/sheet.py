@@ -117,7 +117,7 @@ class _Table:
             else:
                 canvas.block(x, y, length, palette.fills[colour], high=high)
             if box.part > 1:  # The bar ends in dashes, because it would go on.
-                for gap in range(length)[-6::2]:
+                for gap in range(max(0, length - 6), length, 2):
                     canvas.fill(x + gap, y - high, 1, 3 if high else 1, palette.ground)
             x += length + 1
         if box.look in SHAPE_LOOKS:

@@ -171,7 +171,8 @@ def paint_links(painting: Painting) -> bool:
     unused = [{name, bar.node} for bar in picture.bars for name in bar.asked if name in picture.ignoring]
     broken = tuple(it for it in broken if {*it} not in unused)
     lost = [it for it in picture.lost_answers() if {*it} not in unused]
-    if lost and {*map(frozenset, lost)} == {*map(frozenset, broken)} and _paint_ways_back(painting, lost):
+    loses_only_answers = lost and all(it in lost or it[::-1] in lost for it in broken)
+    if loses_only_answers and _paint_ways_back(painting, lost):
         return True
     # The longest link goes outside, so that it crosses no other link.
     links = sorted(picture.working or broken, key=lambda it: abs(ends[it[0]][1] - ends[it[1]][1]))
@@ -221,7 +222,7 @@ def _paint_ways_back(painting: Painting, ways: Sequence[tuple[str, str]]) -> boo
         if voter in followers:
             signs.append((places.message_columns[1] - 4, y + step, "<╌×╌╌"))
         else:
-            x, top = places.leader_x + places.leader_width // 2, (y + end) // 2
+            x, top = places.message_columns[0], (y + end) // 2
             signs += [(x, top - step, "┆"), (x, top, "×"), (x, top + step, "v" if y < end else "^")]
     if not all(painting.canvas.is_free(x, y, len(text)) for x, y, text in signs):
         return False

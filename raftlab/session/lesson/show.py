@@ -154,7 +154,8 @@ class LessonShow:
             _Phase.BEAT: True,
             _Phase.RESULT: True,
             _Phase.LEARNERS_TURN: has_timers,  # The next command acts on the cluster, so the learner must see it.
-            _Phase.STILL: has_timers and len(self.players) > 1,  # One cluster has run on while the other one finished.
+            # One cluster has run on while the other one finished. Or the picture names the rest of a lease.
+            _Phase.STILL: (has_timers and len(self.players) > 1) or "clocks" in self._tables.kinds,
         }
         return self.stops_early or follows[self._phase]
 

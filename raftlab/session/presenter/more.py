@@ -53,9 +53,10 @@ class MoreActions(Layer):
         self._question = question
         self.presenter.layers.append(self)
         numbered = self._options(question) if isinstance(question, Choice) else {}
-        if digit := next((digit for digit, it in numbered.items() if it.value == self._node), None):
-            self._node = None
-            self.press(digit)
+        digits = {option.value: digit for digit, option in numbered.items()}
+        if self._node in digits:  # The teacher has pressed this digit before `m`.
+            node, self._node = self._node, None
+            self.press(digits[node])
 
     def give(self, command: AnyCommand) -> None:
         self._action.give(command)
