@@ -348,7 +348,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("leader-stays-cut-off", "n2 was probably cut off", "running and not paused"),
         ("leader-stays-cut-off", "first: Test the connections between n2 and", "lost its majority"),
         ("delay-like-clock-difference", "The network or the nodes were probably slow", "clock"),
-        ("damaged-wals-after-restore", "one directory for each node", "Give only one DIR"),
+        ("damaged-wals-after-restore", "the old directories of all nodes", "Give only one DIR"),
         ("damaged-wals-after-restore", "Lines that begin with `#` don't run", "run the command for each of them"),
         ("damaged-wals-after-restore", "the data that you need most", "each with its own keys"),
         ("damaged-wals-after-restore", "n3 restarted, but found no majority", "can write. A majority"),

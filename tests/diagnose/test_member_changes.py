@@ -80,3 +80,23 @@ def test_stops_are_a_second_outage_if_a_node_has_won_since_the_new_voter_was_mis
     write_logs(f"{first}; {repair}; 200 bc stops; 202 a gives-up 5; 210 a asks 6; 230 a asks 7", tmp_path / "logs")
 
     assert {it.kind for it in diagnosed(tmp_path / "logs").findings} >= {"new-voter-missing", "majority-lost"}
+
+
+@pytest.mark.parametrize(("start", "is_new"), [("", True), ("9 a starts 2; ", False)])
+def test_a_voter_is_not_new_if_a_restart_repeats_its_line(start: str, is_new: bool, tmp_path: Path) -> None:
+    asks = "; ".join(f"{20 + 2 * it} a asks {4 + it}; {20 + 2 * it} a hears-yes b {4 + it}" for it in range(3))
+    write_logs(
+        f"healthy; {start}10 a voters 10 11 12 13; 11 a leads 3; 15 c stops; 18 a gives-up 3; {asks}", tmp_path / "logs"
+    )
+
+    assert ("Somebody added a new node" in diagnosed(tmp_path / "logs").headline) == is_new
+
+
+@pytest.mark.parametrize(("seconds", "is_stuck"), [((20, 28, 36, 44), True), ((20, 44), False)])
+def test_only_several_rare_tries_show_a_long_timeout(seconds: tuple[int, ...], is_stuck: bool, tmp_path: Path) -> None:
+    asks = "; ".join(f"{second} a asks {3 + at}" for at, second in enumerate(seconds))
+    write_logs(
+        f"healthy; 10 abc voters 10 11 12 13; 15 c stops; 18 a gives-up 2; {asks}; 49 a is-refused d", tmp_path / "logs"
+    )
+
+    assert ("nobody can write" in diagnosed(tmp_path / "logs").ending) == is_stuck

@@ -58,7 +58,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         ("tls-35", "at 07:25:35, n3 starts again. raftlab can't tell", "refused n3's certificate.*\n.*no sign"),
         ("update-35", "its own address is http://127.0.0.1:28263", "To find the right port"),
         ("corruptfixed-35", "Do this first: Check whether somebody has already repaired", "nodes have different"),
-        ("fullfixed-35", "Nobody could write from", "etcdctl compact"),
+        ("fullfixed-35", "Nobody could write from", "Delete the history"),
         ("forcegrown-35", "with other nodes again", "nobody can write|is down|are down|empty dir|Remove `--force"),
         ("forcegrown-35", "n2 and n3 were down, .* Later, n1 stopped too", "n1, n2 and n3 were down"),
         (
