@@ -44,6 +44,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "last-containers-majority-returns", "only-the-joiner", "added-voter-and-stopped-leader", "only-the-moved-node",
 "only-the-follower-of-a-copy", "voter-added-long-before", "alarm-returns", "alarm-removed-too-early",
 "promoted-then-two-stop" (without the files of n3 and n4), "address-changed-back",
+"learner-starts-as-new", "removed-while-another-is-down",
 "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
@@ -78,6 +79,9 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("alarm-removed-too-early", "first delete old history with `etcdctl compact", "alarm disarm"),
         ("promoted-then-two-stop", "Leader n1 lost its majority", "added a new node, but it didn't answer"),
         ("address-changed-back", "n3", "has the new peer URL"),
+        ("learner-starts-as-new", "n4 started a new cluster, and didn't join", "rebuild"),
+        ("removed-while-another-is-down", "2. Before you add a node, n5 must be running", "Repair n5"),
+        ("new-databases-never-restored", "first: If n4 and n5 are still down", "first: Before you add a node"),
         ("last-containers-replaced-and-alone", "n2 seems to lead the cluster of n2 and n3", "n2 was removed"),
         ("last-containers-hide-an-alarm", "An alarm from before these files can still be on", "seems to be over"),
         ("restored-without-the-added-node", "The restored cluster doesn't contain 91f3aa", "was a mistake: “Somebody"),

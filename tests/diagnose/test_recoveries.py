@@ -206,7 +206,7 @@ REBUILD = "copy each node's data.*one node at a time.*etcd databases.*--skip-has
         ("both-forced", "remove this flag.*snapshot restore DB", "restore FILE"),
         (
             "no-snapshots",
-            "Perhaps a `.snap` file.*If half or more.*Don't start a node without `.wal` files",
+            "Perhaps a `.snap` file.*If half or more.*has no `.wal` files, don't start it",
             "can't use its Raft log",
         ),
         ("unseen-stop", "from 10:15:26 or earlier.*move n2's data directory", "From about 10:15:26"),

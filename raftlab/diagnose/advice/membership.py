@@ -67,10 +67,13 @@ def with_other_voters_first(known: Evidence, finding: Finding, findings: tuple[F
     working = known.working_voters().difference(remove, finding.nodes)
     remove = remove.intersection(known.ending.down) if is_majority(working, known.voters) else set()
     why = tr("By default, etcd refuses to add a voter while it can't reach another voter.")
-    unseen = sorted(set(known.unreached_old_voters()).difference(finding.nodes, repair, remove))
-    if unseen and known.ending.support.has_majority:
+    missing = known.voters.intersection(known.ending.down).union(known.unreached_old_voters())
+    missing -= {*finding.nodes, *repair, *remove}
+    missing -= {node for it in finding.do_first for node in (*it.repair_first, *it.starts) if node in it.mentions}
+    if missing and known.ending.support.has_majority:
         text = tr("Before you add a node, {nodes} must be running and reachable. Check this.")
-        finding = finding.with_action(place, filled(Advice(text, reason=why), {"nodes": unseen}))
+        reason = sentences(why, tr("If a voter can never run again, remove it first."))
+        finding = finding.with_action(place, filled(Advice(text, reason=reason), {"nodes": sorted(missing)}))
     if remove:
         text = tr(
             "If you must replace {nodes}, too, remove {nodes} before you add any node. "

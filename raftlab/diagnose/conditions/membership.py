@@ -39,7 +39,7 @@ def add_unused_id(case: Case) -> None:
 
 
 def find_empty_start_after_add(case: Case) -> bool:
-    """Find a leader that has added a voter which never connected, and the node's start without data after that."""
+    """Find a leader that has added a node which never connected, and the node's start without data after that."""
     history = case.history
     start = history.last("started", case.node, case.start_us - START_TIME, case.start_us + SLACK)
     if not (start and start.has_no_data):
@@ -49,7 +49,8 @@ def find_empty_start_after_add(case: Case) -> bool:
         added = history.last("voters", leader, leads.at_us + 1, start.at_us) if leads else None
         if not added or history.has_stepped_down(leader, added.at_us):
             continue
-        new = set(added.voters).difference(history.voters(leader, added.at_us - 1))
+        before = history.last("voters", leader, end_us=added.at_us - 1)
+        new = set(added.members).difference(before.members if before else history.voters(leader, added.at_us - 1))
         if new and not any(it.peer in new for it in history.all("connected", leader, added.at_us, start.at_us)):
             case.marks |= {"start": start, "added": added}
             case.membership.unused_id = min(new) if len(new) == 1 else ""

@@ -327,7 +327,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       reason: |-
         Use the node's old data and usual flags. Don't force a new cluster. If a damaged node stops at once, go on with the next node.
-        Don't start a node without `.wal` files: it can look healthy, but lack entries.
+        If a node has no `.wal` files, don't start it: it can look healthy, but lack entries.
       risk: "Risk: don't start the nodes together. A node with too little data could become the leader, and overwrite the last copy of your old keys."
     - &choose-file  # Every rebuild chooses its file with this step. The nodes must be down, or their files can change.
       - &compare-files
@@ -337,11 +337,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - <<: *compare-files
         text: "{?two_versions}For a rebuild, choose the file with the data that you need most. This command shows what each file lacks. If you also need keys from other files, a later step adds them."
         risk: "Risk: if a node has followed the leader of another cluster, its database can mix the data of both clusters. Choose such a database only if no other file has your keys. Keep all files."
-    - text: "If the comparison shows no keys for a node that has `.wal` files, move the node's `member/snap` away. Run this node alone for 10 s, and compare again."
+    - text: "If that command shows no keys for a node that has `.wal` files, move the node's `member/snap` to another place. Run this node alone for 10 s, so that it makes a new database. Then repeat that command."
       wipes: true
       reason: Do this only once for each node.
     - &restore-chosen
-      - text: "If you have chosen a file, restore each node from it. DB is this file. For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage."
+      - text: "If you have chosen a file, restore each node from it. Then start the restored nodes. DB is the chosen file. For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage."
         wipes: true
         purpose: new-cluster
         command: |-
@@ -369,7 +369,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: `writes.sh` can repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            Give one directory for each node, with spaces between them. If a node has several old directories, begin with the oldest one. Then repeat this step with each newer one. Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
+            Replace OLD_DIR with one directory for each node, even a damaged one. Put spaces between them. If a node has several old directories, begin with the oldest one. Then repeat this step with each newer one. Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
             Lines that begin with `#` don't run, but they can be confirmed writes. Remove the `#` before each command that you need. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
             To run the commands, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`. From the snapshot until this run, clients must not write.
         - &last-writes
@@ -870,7 +870,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Choose the cluster whose data you need. Stop the clients. Stop each node outside this cluster, and keep a copy of its data.
       risk: &other-keys "Risk: you lose the keys that the chosen cluster doesn't have, even confirmed ones, unless you copy them."
       wipes: true
-    - text: If the chosen cluster has a leader, remove all stopped nodes that are in its member list. Then add the stopped nodes one by one. If their old keys belong in this cluster, continue with the step about `keys.sh`. Then also do the step about the old WAL.
+    - text: If the chosen cluster has a leader, remove all stopped nodes that are in its member list. Then add the stopped nodes one by one. If their old keys belong in this cluster, continue with the step about `keys.sh`. Then also do the step about `writes.sh`.
       wipes: true
       purpose: add-node
       command: *remove-and-add
@@ -1393,7 +1393,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       stops: [together]
     - text: "{?can_be_down}{?cannot_commit}{?new_address}The cluster needs a leader. Start the nodes that are down. Each node must listen at the peer URL that the cluster has stored for it."
       starts: [voters]
-    - text: "{?!corrected}{?!can_be_down}{?cannot_commit}{?new_address}The cluster needs a leader. So first make each node listen at the peer URL that the cluster has stored for it."
+    - text: "{?!corrected}{?!can_be_down}{?cannot_commit}{?new_address}To store a new peer URL, the cluster needs a leader. For this, each node must listen at its earlier address again."
     - &keep-address  # Without a majority, this is no alternative: it needs the steps above.
       text: "{?!corrected}{?cannot_commit}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."
       command: etcdctl member update {id} --peer-urls={url}

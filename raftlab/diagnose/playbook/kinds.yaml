@@ -441,7 +441,7 @@ new-instead-of-join:
   effect: *mismatch
   steps:
     start: "{node} starts without data, and gets a different cluster ID."
-    added: "Leader {added} adds a voter."
+    added: "Leader {added} adds a node to its cluster."
     lost_majority: "{lost_majority} steps down, because no majority answers."
     first: "{peer} ignores {node}."
 cluster-id-mismatch:
