@@ -47,7 +47,7 @@ FOLDER = OUTAGES.parent / "member-changes"
         ("ghost-and-port", "If you don't need e5b969, remove it", "has a leader again, remove"),
         ("ghost-and-port", "n2's connection to e5b969 fails", "Check that e5b969 is running"),
         ("ghost-and-port", "Then start n1", "Start n1 with its old data"),
-        ("all-moved", "each node must listen at its earlier address", "Start the nodes that are down"),
+        ("all-moved", "first go back to the earlier ones", "Start the nodes that are down"),
         ("all-moved", "undo this change on n1, n2 and n3", "The steps above are for n2"),
         ("rollback", "with etcd 3.5", "older than 3.4"),
         ("stale", "lists no removed node", "old ID"),

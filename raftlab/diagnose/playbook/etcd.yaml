@@ -341,7 +341,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       reason: Do this only once for each node.
     - &restore-chosen
-      - text: "If you have chosen a file, restore each node from it. Then start the restored nodes. DB is the chosen file. For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage."
+      - text: "If you have chosen a file, restore each node from it. DB is this file. For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage. Then start each node with `--data-dir NEW_DIR`."
         wipes: true
         purpose: new-cluster
         command: |-
@@ -379,7 +379,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
           reason: |-
-            Each WAL can have confirmed writes that no database has. Usually, replace OLD_DIR with the old directories of all nodes, with spaces between them. But during the outage, a node can have run with `--force-new-cluster`, or with empty, older or restored data. Then do this step once for each directory, and begin with the data of the original cluster. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
+            Each WAL can have confirmed writes that no database has. Usually, replace OLD_DIR with the old directories of all nodes, with spaces between them. During the outage, did a node run with `--force-new-cluster`, or with empty, older or restored data? If so, do this step once for each directory, and begin with the data of the original cluster. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
             Lines that begin with `#` don't run, but they can be confirmed writes. Remove the `#` before each command that you need. If two clusters have changed the same key, only your clients know which value is right.
             To run the commands, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`. From the snapshot until this run, clients must not write.
         - <<: *last-writes
@@ -754,7 +754,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "{?!back}Remove the alarm.", command: etcdctl alarm disarm}
     - text: "{?back}Check that each node's `DB SIZE` is far below its `--quota-backend-bytes` (2 GiB by default). Otherwise the alarm returns."
       command: etcdctl endpoint status --cluster -w table
-      reason: "If a file is large, first delete old history with `etcdctl compact --physical REVISION`. REVISION is the current revision, from `etcdctl endpoint status -w json`. Then run `etcdctl defrag` for each node, one at a time. A node doesn't answer during its `defrag`."
+      reason: "If `DB SIZE` is near the limit, first delete old history with `etcdctl compact --physical REVISION`. REVISION is the current revision, from `etcdctl endpoint status -w json`. Then run `etcdctl defrag` with each node's client URL in `--endpoints`, one node at a time. A node doesn't answer during its `defrag`."
     - text: Turn on `--auto-compaction-retention`. Raise `--quota-backend-bytes` only if the database is still near its limit.
       reason: For example, `--auto-compaction-retention=1h` deletes history that is older than one hour. Give all nodes the same `--quota-backend-bytes`. If one node's database is full, the alarm affects the whole cluster.
   each-alone:
@@ -1393,7 +1393,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       stops: [together]
     - text: "{?can_be_down}{?cannot_commit}{?new_address}The cluster needs a leader. Start the nodes that are down. Each node must listen at the peer URL that the cluster has stored for it."
       starts: [voters]
-    - text: "{?!corrected}{?!can_be_down}{?cannot_commit}{?new_address}To store a new peer URL, the cluster needs a leader. For this, each node must listen at its earlier address again."
+    - text: "{?!corrected}{?!can_be_down}{?cannot_commit}{?new_address}To keep the new addresses, first go back to the earlier ones, so that the cluster gets a leader. Then move one node at a time."
     - &keep-address  # Without a majority, this is no alternative: it needs the steps above.
       text: "{?!corrected}{?cannot_commit}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."
       command: etcdctl member update {id} --peer-urls={url}
