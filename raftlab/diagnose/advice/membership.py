@@ -71,7 +71,10 @@ def with_other_voters_first(known: Evidence, finding: Finding, findings: tuple[F
     missing -= {*finding.nodes, *repair, *remove}
     missing -= {node for it in finding.do_first for node in (*it.repair_first, *it.starts) if node in it.mentions}
     if missing and known.ending.support.has_majority:
-        text = tr("Before you add a node, {nodes} must be running and reachable. Start each one that is down.")
+        text = tr(
+            "Before you add a node, {nodes} must be running and reachable. "
+            "If {nodes} <nodes:is|are> down, start <nodes:it|them>."
+        )
         reason = sentences(why, tr("If a voter can never run again, remove it first."))
         finding = finding.with_action(place, filled(Advice(text, reason=reason), {"nodes": sorted(missing)}))
     if remove:

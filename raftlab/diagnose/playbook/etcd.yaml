@@ -341,7 +341,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       reason: Do this only once for each node.
     - &restore-chosen
-      - text: "If you have chosen a file, restore each node from it. DB is this file. For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage. Then start each node with `--data-dir NEW_DIR`."
+      - text: "If you have chosen a file, restore each node from it. DB is this file. For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage. Then start each restored node with `--data-dir NEW_DIR`, and without `--wal-dir`."
         wipes: true
         purpose: new-cluster
         command: |-
@@ -1393,7 +1393,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       stops: [together]
     - text: "{?can_be_down}{?cannot_commit}{?new_address}The cluster needs a leader. Start the nodes that are down. Each node must listen at the peer URL that the cluster has stored for it."
       starts: [voters]
-    - text: "{?!corrected}{?!can_be_down}{?cannot_commit}{?new_address}To keep the new addresses, first go back to the earlier ones, so that the cluster gets a leader. Then move one node at a time."
+    - text: "{?!corrected}{?!can_be_down}{?cannot_commit}{?new_address}To keep the new addresses, first go back to the earlier ones, so that the cluster gets a leader. Then, for one node at a time, do the next step and restart that node with its new address."
     - &keep-address  # Without a majority, this is no alternative: it needs the steps above.
       text: "{?!corrected}{?cannot_commit}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."
       command: etcdctl member update {id} --peer-urls={url}

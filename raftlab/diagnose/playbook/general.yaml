@@ -162,7 +162,7 @@ advice:
     - {text: "{?!has_recovered}{?!added}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader.", risk: *keep-disks}
     - {text: "Check that {silent_old_voters} <silent_old_voters:is|are> running. If a node has stopped, start it with its old data.", starts: [voters]}
     - text: "If {new_voter} has never run, start it with `--initial-cluster-state=existing`."
-      reason: "Somebody added node {new_voter} at {added.time}. The files show no successful connection to this node. If its address is wrong, you need a majority to correct the address, or to remove {new_voter}."
+      reason: "Somebody added node {new_voter} at {added.time}. The files show no successful connection to this node. If its address is wrong, correct the address or remove {new_voter}. Both changes need a majority."
     - &test-silent
       text: "{?!back}{silent_node} didn't answer. If it is running and not paused, test the connection from {node} to {silent_node}."
       command: *connect
