@@ -78,6 +78,19 @@ def test_a_paused_picture_stands_still() -> None:
     assert show.is_playing
 
 
+def test_in_a_pause_each_key_shows_a_caption_with_its_picture() -> None:
+    show = LessonShow(play(at="leader"))
+    show.watch()
+    show.paused = True
+    show.skip()
+
+    show.skip()
+
+    scene = show.players[0].scene()
+    assert "becomes the leader" in scene.sentence
+    assert any(it.has_crown for it in scene.nearer.rows)
+
+
 def test_the_cluster_is_never_further_than_the_picture() -> None:
     show = LessonShow(play(at="stop-it"))
     leader = show.play.session.state().leader()

@@ -59,6 +59,10 @@ class BoardShow:
     def finish(self) -> None:
         """Show the last state."""
         self._beat = self._last
+        self.show_result()
+
+    def show_result(self) -> None:
+        """Show the end of the current movement."""
         self._at_ms = self._result_ms()
 
     def _result_ms(self) -> int:

@@ -472,7 +472,10 @@ class LessonShow:
         return self._playlist.is_ahead and show.terms[beat] < show.terms[-1]
 
     def skip(self) -> None:
-        """Skip to the end of the current beat's movement. If the movement is over, go to the next beat."""
+        """Skip to the end of the current beat's movement. If the movement is over, go to the next beat.
+
+        In a pause, nothing moves. So show the next beat's result at once, or its caption would have an old picture.
+        """
         if self.board is not None and self.board.is_playing:
             self.board.skip()
         elif self._playlist.now is not None:
@@ -481,6 +484,11 @@ class LessonShow:
                 player.at_ms = float(player.show.result_ms(place))
             else:
                 self._next()
+        if self.paused and self.board is not None and self.board.is_playing:
+            self.board.show_result()
+        if self.paused and self._playlist.now is not None and not self.board_is_playing:
+            player = self.players[self.front]
+            player.at_ms = max(player.at_ms, float(player.show.result_ms(player.beat)))
 
     def finish(self) -> None:
         """Skip all remaining beats, and show the result."""
