@@ -151,7 +151,8 @@ class KeyLine(Cells):
         # If there is little room, the status message hides some keys. `?` still lists them all.
         status = fit(self._status, canvas.width - last_width - 2)
         room = canvas.width - (cell_len(status) + 2 if status else 0)
-        ranked = sorted(others, key=lambda it: it.action not in _FOR_HARD_TASKS)
+        needed = (*_FOR_HARD_TASKS, "enter") if status else _FOR_HARD_TASKS  # A lesson's status can ask for `enter`.
+        ranked = sorted(others, key=lambda it: it.action not in needed)
         kept = _fitting(ranked, room - last_width - margin, gap)
         visible = [*(it for it in others if it in kept), *last]
         self._places = {}

@@ -323,6 +323,7 @@ class LearnScreen(Acting):
     # -- the board ----------------------------------------------------------------------------------------
 
     def on_key(self, event: events.Key) -> None:
+        self.pause.remove_notice()
         if self._may_solve and event.key != "s":
             self._may_solve = False
             if self.controls.message == _ASK_AGAIN:

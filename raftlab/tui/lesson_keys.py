@@ -149,7 +149,7 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
         return tr("watch again")
     if action != "enter":
         return ""
-    if screen.pause.is_shown or "enter" in screen.controls.board_keys():
+    if screen.pause.hides_enter or "enter" in screen.controls.board_keys():
         return None
     if screen.has_unread_text:
         return tr("read on")

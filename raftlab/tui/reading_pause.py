@@ -17,12 +17,15 @@ LONGEST_S: Final = 3.0
 
 
 class ReadingPause:
-    """A short pause in which `enter` and `n` don't work. If a press comes too early, the last line says why."""
+    """A short pause in which `enter` and `n` don't work.
+
+    If a press comes too early, the last line says why. This notice stays until the next key, so people can read it.
+    """
 
     def __init__(self, keys: KeyLine) -> None:
         self._keys = keys
         self._end_s = self._latest_s = 0.0
-        self.is_shown = False
+        self.hides_enter = False
 
     def begin(self) -> None:
         now_s = monotonic()
@@ -30,21 +33,26 @@ class ReadingPause:
 
     def end(self) -> None:
         self._end_s = 0.0
-        if self.is_shown:
-            self._show()
+        self.hides_enter = False
+        self.remove_notice()
+
+    def remove_notice(self) -> None:
+        self._keys.say("")
 
     def swallow_key(self) -> bool:
         """During the pause, take a key press and make the pause longer. Return whether the press is taken."""
         if monotonic() >= self._end_s:
             return False
         self._end_s = min(self._latest_s, monotonic() + DOUBLE_PRESS_S)
-        if not self.is_shown:
-            self._show()
+        self._keys.say(tr("Too fast. Read and press again."))
+        if not self.hides_enter:
+            self._update_enter()
         return True
 
-    def _show(self) -> None:
+    def _update_enter(self) -> None:
+        """Let the last line offer `enter` only when it works again."""
         left_s = self._end_s - monotonic()
-        self.is_shown = left_s > 0
-        self._keys.say(tr("Take a moment to read.") if self.is_shown else "")
-        if self.is_shown:
-            self._keys.set_timer(left_s, self._show)
+        self.hides_enter = left_s > 0
+        self._keys.redraw()
+        if self.hides_enter:
+            self._keys.set_timer(left_s, self._update_enter)

@@ -49,7 +49,7 @@ async def test_a_quick_key_does_not_skip_an_explanation_that_has_just_appeared(
     async with showing(lambda: screen, SMALL) as (app, pilot):
         await pilot.press(*keys.split(), key)
         assert screen.play.index == step - 1
-        assert "Take a moment to read." in words_in(app, "#keys")
+        assert "Too fast." in words_in(app, "#keys")
 
         now_s = 2.0
         await pilot.press(key)
@@ -63,12 +63,27 @@ async def test_the_last_line_offers_enter_only_while_it_works(monkeypatch: pytes
     async with showing(lambda: screen, SMALL) as (app, pilot):
         await pilot.press(*["enter"] * 30)
         assert "enter" not in words_in(app, "#keys")
-        assert "Take a moment to read." in words_in(app, "#keys")
+        assert "Too fast." in words_in(app, "#keys")
 
         now_s = 2.0
-        while "Take a moment" in words_in(app, "#keys"):  # A timer ends the pause, without any key.
+        while "enter" not in words_in(app, "#keys"):  # A timer ends the pause, without any key.
             await pilot.pause(0.05)
         assert "enter next step" in words_in(app, "#keys")
+
+
+@pytest.mark.parametrize("key", ["enter", "up"])
+async def test_the_notice_about_a_quick_key_stays_until_the_next_key(monkeypatch: pytest.MonkeyPatch, key: str) -> None:
+    now_s = 0.0
+    monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
+    async with showing(lambda: screen_at("partition-recovery", 8), SMALL) as (app, pilot):
+        await pilot.press("2", "enter", "enter")
+        now_s = 60.0
+        while "enter next step" not in words_in(app, "#keys"):
+            await pilot.pause(0.05)
+        assert "Too fast. Read and press again." in words_in(app, "#keys")
+
+        await pilot.press(key)
+        assert "Too fast." not in words_in(app, "#keys")
 
 
 async def test_an_answered_question_stays_with_the_chosen_option() -> None:
