@@ -265,6 +265,7 @@ class Bar(Struct, frozen=True):
         twice: This voter has also voted for another candidate, so it is marked red.
         forgotten: This voter has forgotten its vote. The vote is crossed out in the first free slot.
         has_votes: If true, each answer gets an arrow. The answers are votes, or they confirm that a node still leads.
+        hides_yes: If true, a "yes" has no arrow yet. It would be the only answer below a caption about refusals.
         asked: The candidate has just asked these nodes for their votes.
         has_ticks: If false, the bar counts no votes or confirmations. For example, it counts the reachable nodes.
     """
@@ -283,6 +284,7 @@ class Bar(Struct, frozen=True):
     has_votes: bool = False
     asked: tuple[str, ...] = ()
     has_ticks: bool = True
+    hides_yes: bool = False
 
     @property
     def shows_success(self) -> bool:
@@ -490,7 +492,7 @@ class Picture(Struct, frozen=True):
             (bar.node, name): Arrow(bar.node, name, text, bar.term, bar.node in pre_candidates, name in self.ignoring)
             for bar in self.bars
             if bar.has_votes and bar.node not in followers
-            for text, names in ((ASK, bar.asked), (NO, self.refused), (YES, bar.counted))
+            for text, names in ((ASK, bar.asked), (NO, self.refused), (YES, () if bar.hides_yes else bar.counted))
             for name in names
             if name in followers and side[name] == side.get(bar.node) and (text == ASK or name not in down)
         }

@@ -1118,3 +1118,14 @@ def test_a_caption_says_why_an_answer_has_a_lower_term_than_its_sender() -> None
     assert next(it.reason for it in show.players[0].show.beats if it.kind == "down.term") == (
         "n1 sent this answer when it was still in term 10. A leader can't ignore an answer with a higher term."
     )
+
+
+def test_a_yes_does_not_appear_before_the_refusals_that_the_caption_names() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("vote-rule"), Progress(), "worst-winner"))
+    show.do(SetTimer("n1", 0))
+    story = show.players[0].show
+    number = next(at for at, it in enumerate(story.beats) if it.kind == "elect.no")
+
+    answers = [[it.text for it in picture.arrows()] for picture in (story.act(number).start, story.act(number).end)]
+
+    assert answers == [[], ["no", "no", "no", "yes"]]

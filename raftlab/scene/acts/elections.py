@@ -82,7 +82,8 @@ def show_refuse_vote(director: Director, beat: Answers) -> Act:
         picture = replace(picture, bars=tuple(replace(it, asked=ignoring) for it in bars), ignoring=ignoring)
         return Act(picture, picture)
     flights = tuple(Flight("no", name, node, NO, term, back=True) for name in who)
-    return Act(picture, director.with_reasons(replace(picture, refused=tuple(who)), node), flights)
+    start = replace(picture, bars=tuple(replace(it, hides_yes=True) for it in bars))
+    return Act(start, director.with_reasons(replace(picture, refused=tuple(who)), node), flights)
 
 
 def show_result(director: Director, beat: ElectionResult) -> Act:
