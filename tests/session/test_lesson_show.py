@@ -20,6 +20,7 @@ from raftlab.core.commands import (
     SetDisk,
     SetTimer,
     TakeSnapshot,
+    TransferLeadership,
 )
 from raftlab.core.errors import CommandError
 from raftlab.documents.scenario import read_scenario
@@ -1129,3 +1130,12 @@ def test_a_yes_does_not_appear_before_the_refusals_that_the_caption_names() -> N
     answers = [[it.text for it in picture.arrows()] for picture in (story.act(number).start, story.act(number).end)]
 
     assert answers == [[], ["no", "no", "no", "yes"]]
+
+
+@pytest.mark.parametrize(("target", "messages"), [("n1", 0), ("n2", 1)])
+def test_the_message_of_a_handover_crosses_no_broken_link(target: str, messages: int) -> None:
+    show = LessonShow(LessonPlay(*open_lesson("partial-partitions"), Progress(), "calm"))
+
+    show.do(TransferLeadership(target))
+
+    assert len(show.players[0].show.act(0).flights) == messages

@@ -212,8 +212,10 @@ def show_transfer(director: Director, beat: Exchange) -> Act:
     node, target = beat.node, beat.other
     position = director.after(beat.position)
     picture = director.show(position, about=(node, target))
-    leader = director.state(position).nodes[node]
-    if director.timeline.header.is_simulation and target not in confirmed_by(leader, leader.log.last_index):
+    cluster = director.state(position)
+    leader = cluster.nodes[node]
+    must_wait = director.timeline.header.is_simulation and target not in confirmed_by(leader, leader.log.last_index)
+    if must_wait or cluster.is_cut(node, target):
         return Act(picture, picture)
     flight = Flight("entry", node, target, tr_as("flight", "election!"), leader.current_term)
     return Act(picture, picture, (flight,))

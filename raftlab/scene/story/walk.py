@@ -38,6 +38,7 @@ class Before:
     role: Role | None = None
     config: Config = Config()
     last_index: int = 0
+    transfer_to: str | None = None
     deleted: tuple[Entry, ...] = ()
     link: Link | None = None
 
@@ -238,6 +239,7 @@ class Walk:
         before = self.before
         before.role = None if node is None else node.role
         before.last_index = 0 if node is None else node.log.last_index
+        before.transfer_to = None if node is None else node.transfer_to
         before.deleted = ()
         if isinstance(event, e.LogTruncated) and node is not None and node.log.last_index is not UNKNOWN:
             before.deleted = node.log.between(event.from_index, node.log.last_index)

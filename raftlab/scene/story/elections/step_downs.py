@@ -9,6 +9,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import AppendEntriesReply, HeartbeatReply, InstallSnapshotReply
 from raftlab.core.model import FOLLOWER, LEADER
 from raftlab.language import listed, sentences, tr
+from raftlab.scene.reach import reached
 from raftlab.scene.story.beat import Beat, Draft, Wording
 from raftlab.scene.story.beat_families import Exchange, StepDown
 from raftlab.trace.looking_back import Past, causing_arrival
@@ -59,11 +60,23 @@ class StepDowns:
         sender = walk.cluster.nodes.get(beat.sender) if beat.sender else None
         is_outdated = sender is not None and UNKNOWN not in (sender.current_term, term) and sender.current_term > term
         beat.draft = _draft(beat, is_answer=is_answer, is_outdated=is_outdated)
+        if beat.is_about("down.term") and (target := self._overtaken_target(name)):
+            because = tr("The transfer to {target} has failed: another node has started an election.", target=target)
+            beat.draft = Draft(beat.draft.sentence, because)
         if beat.is_about("down.term") and beat.sender:
             text = tr("{sender} tells {node} about a new election, so {node} no longer leads.")
             beat.wording.without_term = text.format(sender=beat.sender, node=name)
         walk.note(beat)
         walk.situation += 1
+
+    def _overtaken_target(self, leader: str) -> str:
+        """Return the target of a leader's transfer, if it has voted for another node in a higher term. Or ""."""
+        walk, terms = self.walk, self._elections.leader_terms
+        target = walk.cluster.nodes.get(walk.before.transfer_to or "") if walk.timeline.header.is_simulation else None
+        if target is None or target.voted_for in (None, target.name):
+            return ""
+        has_not_won = terms.get(target.name, 0) < terms.get(leader, 0) < target.current_term
+        return target.name if has_not_won else ""
 
     def _kind(self, event: e.BecameFollower, term: int) -> str:
         """Return the kind of beat for a leader that becomes a follower in `term`."""
@@ -102,14 +115,17 @@ class StepDowns:
             walk.note(Exchange("transfer", *walk.now, node=name, other=target, draft=draft))
             return
         text = tr("{node} cancels the leadership transfer.", node=name)
+        cause = ""
         if event.cause is not None and isinstance(walk.timeline.event(event.cause), e.TimerFired):
             text = tr("{node} cancels the leadership transfer after a timeout.", node=name)
+            if (target := walk.before.transfer_to) and target not in reached(walk.cluster, name):
+                cause = tr("{name} can't reach {missing}.", name=name, missing=target)
         because = tr("{node} accepts new commands again.", node=name)
         if refused := _refused_commands(Past(walk.timeline, walk.now[0]), name):  # They leave a gap in the picture.
             what = listed(refused) if len(refused) <= 3 else tr("{count} commands", count=len(refused))
             because = tr("{node} refused {what} during the transfer. Now it accepts new commands again.")
             because = because.format(node=name, what=what)
-        walk.note(Beat("transfer.end", *walk.now, node=name, draft=Draft(text, because)))
+        walk.note(Beat("transfer.end", *walk.now, node=name, draft=Draft(text, sentences(cause, because))))
 
 
 def _refused_commands(past: Past, leader: str) -> list[str]:
