@@ -1821,9 +1821,11 @@ def test_a_repaired_link_joins_the_working_links(*, both: bool) -> None:
         assert picture.one_way == (() if both else (("n3", "n4"),))
 
 
-@pytest.mark.parametrize(("step", "refusals", "votes"), [(4, 1, "1 of 3 pre-votes"), (8, 3, "2 of 5 pre-votes")])
-def test_a_failed_pre_vote_ends_with_its_answers(step: int, refusals: int, votes: str) -> None:
-    last = pictures("partial-partitions", step)[-1]
+@pytest.mark.parametrize(
+    ("step", "beat", "refusals", "votes"), [(4, 1, 1, "1 of 3 pre-votes"), (8, -1, 3, "2 of 5 pre-votes")]
+)
+def test_a_failed_pre_vote_ends_with_its_answers(step: int, beat: int, refusals: int, votes: str) -> None:
+    last = pictures("partial-partitions", step)[beat]
 
     assert len(re.findall(r"\bno\b", last)) == refusals
     assert votes in last
