@@ -1187,7 +1187,7 @@ def test_the_label_of_a_request_names_the_only_leader() -> None:
 
 @pytest.mark.parametrize(
     ("name", "step", "result"),
-    [("commit", 9, "up to entry 4"), ("snapshots", 8, "ignores"), ("snapshots", 9, "refuses")],
+    [("commit", 10, "up to entry 4"), ("snapshots", 8, "ignores"), ("snapshots", 9, "refuses")],
 )
 def test_a_table_shows_the_right_answer(name: str, step: int, result: str) -> None:
     show = at(name, step)
@@ -1200,7 +1200,7 @@ def test_a_table_shows_the_right_answer(name: str, step: int, result: str) -> No
 
 @pytest.mark.parametrize(
     ("name", "step", "label"),
-    [("disks", 7, "modified Raft"), ("single-server-changes", 6, "modified Raft"), ("commit", 9, "")],
+    [("disks", 7, "modified Raft"), ("single-server-changes", 6, "modified Raft"), ("commit", 10, "")],
 )
 def test_a_table_about_a_wrong_rule_has_a_label(name: str, step: int, label: str) -> None:
     show = at(name, step)

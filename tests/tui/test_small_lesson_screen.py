@@ -526,7 +526,7 @@ async def test_your_right_answer_gets_a_tick() -> None:
         ("commit", 7, "question_mark", "delete the last digit", 0),
         ("disks", 4, "c 2 r 1 down", "You can't choose this now", 0),
         ("disks", 4, "c 4 9", "enter: choose", 1),
-        ("commit", 10, "question_mark", "show the solution", 0),
+        ("commit", 11, "question_mark", "show the solution", 0),
         ("odd-node-sizing", 3, "slash 1 2 enter n", "test the cluster with p.", 1),
         ("uses", 7, "1 enter n", "✓lock,file=bob", 3),
         ("uses", 6, "", "✓lock=alice@L1", 3),
