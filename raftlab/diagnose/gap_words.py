@@ -135,12 +135,18 @@ def _for_one_gap(history: ClusterHistory, main: Finding, all_periods: list[Perio
     """Return the sentence for a single time without a leader, still without its values."""
     if gap.to_us >= history.end_us and not _is_over(all_periods, gap):
         if not has_known_start(history, all_periods, gap):
-            return tr("raftlab sees no leader from {time} or earlier to the end of the files (at least {length}).")
+            return tr(
+                "raftlab sees no leader from {time} to the end of the files (at least {length}). "
+                "Perhaps the leader was gone even earlier."
+            )
         return tr("raftlab sees no leader from {time} to the end of the files ({length}).")
     if gap.is_stall:
         return tr("It seems that nobody could write for about {length}, from {time} to {end}.")
     if not has_known_start(history, all_periods, gap):
-        return tr("The files show no leader for at least {length}, from {time} or earlier to {end}.")
+        return tr(
+            "The files show no leader for at least {length}, from {time} to {end}. "
+            "Perhaps the leader was gone even earlier."
+        )
     if gap.to_us + SLACK < main.from_us:
         return tr("Earlier, the cluster seems to have had no leader for about {length}, until {end}.")
     return tr("The cluster seems to have had no leader for about {length}, until {end}.")

@@ -41,16 +41,17 @@ def how_all_ended(known: Evidence, cases: list[Case]) -> str:
     starts = [start for it in cases if (start := later_start(it, known.outcomes[it]))]
     if not starts and not outcomes[-1].works_again:
         return _no_end(known, cases) if outcomes[-1].state is State.NO_SIGN_OF_AN_END else ""
-    last = max(starts, key=lambda it: it.at_us, default=None)
     nodes = {it.node for it in starts}.union(*(it.nodes for it in outcomes if not it.works_again))
-    if last and all(it.kind == "already-running" and it.is_back and not it.has("exits") for it in cases):
+    if starts and all(it.kind == "already-running" and it.is_back and not it.has("exits") for it in cases):
         time = known.time(max(it.marks["back"].at_us for it in cases))
         return fill(tr("By {time}, {nodes} are no longer blocked."), {"time": time, "nodes": sorted(nodes)})
     # `undone_flags` already reports these starts. A process logs its flags a little before its start.
     undone = (it for case in cases for it in undoing(case))
     reported = {known.history.first("started", it.node, it.sign.at_us) for it in undone}
-    is_reported = reported.issuperset(starts) and nodes <= {it.node for it in reported if it}
-    later = _later_starts(known, last, nodes) if last and not is_reported else ""
+    unreported = [it for it in starts if it not in reported]
+    nodes -= {it.node for it in reported if it}.difference(it.node for it in unreported)
+    last = max(unreported or starts, key=lambda it: it.at_us, default=None)
+    later = _later_starts(known, last, nodes) if last and nodes else ""
     if outcomes[-1].works_again:
         return sentences(later, _proven_end(known, cases))
     has_ended = known.each_case_has_ended() or all(it.has("exits") and it.is_back and is_rebuilt(it) for it in cases)

@@ -66,11 +66,11 @@ NEW_LEADER = "31 b asks 3; 32 b leads 3; 32 c follows b 3; 40 a starts 2; 41 a f
         (f"healthy; 30 a stops; {NEW_LEADER}", "no leader for about 2 s, until 02:00:32"),
         (
             "healthy; 30 bc starts 2; 31 b asks 3; 32 b leads 3; 32 c follows b 3; 40 a starts 2; 41 a follows b 3",
-            "no leader for at least 2 s, from 02:00:30 or earlier to 02:00:32",
+            "no leader for at least 2 s, from 02:00:30 to 02:00:32. Perhaps",
         ),
         (
             "0 bc voters 10 11 12; 1 bc follows a 2; 30 bc loses a 2; 31 b asks 3; 32 b leads 3; 33 c follows b 3",
-            "no leader for at least 2 s, from 02:00:30 or earlier to 02:00:32",
+            "no leader for at least 2 s, from 02:00:30 to 02:00:32. Perhaps",
         ),
         (
             "0 a voters 10 11 12; 1 a asks 3; 3 a asks 4; 5 a asks 5; 7 a asks 6; 9 a follows b 7",

@@ -209,7 +209,7 @@ REBUILD = "copy each node's data.*one node at a time.*etcd databases.*--skip-has
             "Perhaps a `.snap` file.*If half or more.*has no `.wal` files, don't start it",
             "can't use its Raft log",
         ),
-        ("unseen-stop", "from 10:15:26 or earlier.*move n2's data directory", "From about 10:15:26"),
+        ("unseen-stop", "from 10:15:26 to.*even earlier.*move n2's data directory", "From about 10:15:26"),
         ("rolled-back", "etcd databases.*snapshot restore.*raftlab etcd writes.*hashkv.*watch keys", "a key that the"),
     ],
 )

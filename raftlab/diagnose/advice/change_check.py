@@ -43,6 +43,8 @@ def with_change_check(known: Evidence, finding: Finding, changes: list[Change], 
     else:
         check = tr("Ask your team whether this change at {time} was a mistake: “{change}”", time=time, change=change)
     has_less_space = finding.kind == "no-space" and first.flag == "quota-backend-bytes" and not first.can_raise_a_limit
+    if has_less_space and any(first.node in it.stops and first.flag in it.text for it in finding.do_first):
+        return finding  # The advice already raises this node's limit.
     stops = (first.node,) if has_less_space or _TLS_FLAG.search(first.flag) else ()
     text = sentences(check, _how_to_undo(first.node, [first] if has_less_space else changes) if stops else "")
     command = ""

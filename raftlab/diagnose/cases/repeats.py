@@ -28,7 +28,7 @@ def without_repeats(cases: list[Case]) -> list[Case]:
     for case in cases[1:]:
         comes_from_load = case.kind == "heartbeat-late" and case.is_small_delay and case.node in overloaded
         is_effect = comes_from_load or case in losses or _waits_because_of(mains, case) or _all_have_moved(mains, case)
-        is_step = _is_told_as_step(case, cases)
+        is_step = _is_told_as_step(case, cases) or _is_told_as_lost_majority(case, cases)
         wholes = mains if case.kind == kinds()[cases[0].kind].includes else mains[:1]
         is_part = any(_is_part_of(it, case, stops_once=stops[case.node] == 1) for it in wholes)
         if not (is_effect or is_step or is_part):
@@ -44,6 +44,15 @@ def _is_told_as_step(case: Case, cases: list[Case]) -> bool:
     """
     steps = {it.marks.get("refusal") for it in cases} | {cases[0].marks.get("still_slow")}
     return not steps.isdisjoint(case.signs)
+
+
+def _is_told_as_lost_majority(case: Case, cases: list[Case]) -> bool:
+    """Return whether the main case tells why an added voter is silent, and another case tells the lost majority."""
+    added, others = case.membership.new_voter, case.membership.also_silent
+    if case.kind != "new-voter-missing" or cases[0].node not in added or not others:
+        return False  # If only the added voter is silent, only this case has the advice for a rebuild without it.
+    losses = (it for it in cases if it.kind == "majority-lost" and case.is_during(it, REPORT_DELAY))
+    return any({*it.nodes} == {*added, *others} for it in losses)
 
 
 def _waits_because_of(mains: list[Case], case: Case) -> bool:

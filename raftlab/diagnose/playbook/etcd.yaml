@@ -341,7 +341,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       reason: Do this only once for each node.
     - &restore-chosen
-      - text: "If you have chosen a file, restore each node from it. DB is this file. For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage. Then start each restored node with `--data-dir NEW_DIR`, and without `--wal-dir`."
+      - text: "If you have chosen a file, restore each node from it (DB in the command). For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage. Then start each restored node with its NEW_DIR."
         wipes: true
         purpose: new-cluster
         command: |-
@@ -1161,10 +1161,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!is_new}If {node} has run before and nobody has removed it, its data is missing. Look for this data first. If you find it, correct `--data-dir` or the mount, and start {node}."
       risk: *empty-vote
       reason: "etcd logs this error only if it finds no WAL. If the data is lost, wait for a majority. Then remove {node}, and add it again."
-    - text: "{?cannot_commit}{?!is_second_voter}If {node} can use the address {stored_url}, put it into {node}'s `--initial-cluster`. Then start {node}."
-      reason: "Also put {stored_url} into {node}'s `--initial-advertise-peer-urls` and `--listen-peer-urls`, unless this address belongs to another node. Does {stored_url} have a typing mistake, so that no node can use it? You need a majority to correct it. So first start each other voter that is down, and then run `etcdctl member update`. Rebuild the cluster only if you can't get a majority."
+    - text: "{?cannot_commit}{?!is_second_voter}Check whether {stored_url} is the right address. If it is, put it into {node}'s `--initial-cluster`. Then start {node}."
+      reason: "If this is {node}'s own address, also put it into `--initial-advertise-peer-urls` and `--listen-peer-urls`.\nIf this address has a typing mistake, first start each other voter that is down. With a majority, `etcdctl member update` can correct the address. Rebuild the cluster only if you can't get a majority."
     - text: "{?cannot_commit}{?is_second_voter}Check whether {stored_url} is the right address. If it is, put it into {node}'s `--initial-cluster`. Then start {node}."
-      reason: "Also put {stored_url} into {node}'s `--initial-advertise-peer-urls` and `--listen-peer-urls`, unless this address belongs to another node."
+      reason: "If this is {node}'s own address, also put it into `--initial-advertise-peer-urls` and `--listen-peer-urls`."
     - text: "{?cannot_commit}{?is_second_voter}If {stored_url} has a typing mistake, so that no node can use it, rebuild the cluster without {node}. For this, go to the steps under “Also found” now."
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
     - &copy-urls
