@@ -16,6 +16,8 @@ from raftlab.language import tr
 from raftlab.web.elements import Child, Element, marked, tag
 
 _SENTENCE_END: Final = re.compile(r"(?<=\.) |(?<=。)")
+_NEEDS_RAFTLAB: Final = re.compile(r"raftlab etcd (?!up\b)")  # not translated
+"""Advice names `raftlab etcd up` only if the reader has already run this command."""
 _MOST_OTHERS: Final = 2
 """A long list of other findings shows this many headlines. A click shows the rest."""
 
@@ -148,7 +150,18 @@ def _advice(*actions: Action, to_main: Child = None, over: str = "") -> Element:
     label = over or number + ("" if first.needs_nothing else tr("Do this first"))
     above = to_main or (bool(label) and tag("p.muted", label))
     title = tag("h2", number if to_main or over else "", _words(first.text))
-    return tag("aside", tag("div.first-advice", above, title, how(first)), (then(*it) for it in later))
+    steps = tag("div.first-advice", above, title, how(first)), (then(*it) for it in later)
+    return tag("aside", steps, _how_to_install(actions))
+
+
+def _how_to_install(actions: tuple[Action, ...]) -> Child:
+    """Return a note on how to install raftlab, if the advice needs one of its commands."""
+    texts = (text for it in actions for text in (it.text, it.note, it.risk, it.command, it.reason))
+    note = tr(
+        "The command `raftlab etcd` runs in a terminal, not on this site. It needs Python 3.15 or newer. "
+        "To install it, get a copy of raftlab's repository. Then run `pipx install .` in the folder of this copy."
+    )
+    return any(map(_NEEDS_RAFTLAB.search, texts)) and tag("p.muted", _words(note))
 
 
 def _words(text: str) -> Child:

@@ -2172,3 +2172,16 @@ def test_the_search_reads_the_lines_of_a_recording(tmp_path):
     reader.wait()
 
     assert "No event matches." not in reader.view.text
+
+
+@pytest.mark.parametrize(
+    ("action", "has_note"),
+    [
+        (Action("A.", command="raftlab etcd writes DIR"), True),
+        (Action("A.", reason="`raftlab etcd keys` lists these keys."), True),
+        (Action("A.", reason="A command in `raftlab etcd up` stopped n1."), False),
+        (Action("A.", command="etcdctl alarm list"), False),
+    ],
+)
+def test_advice_that_needs_raftlab_in_a_terminal_says_how_to_install_it(action, has_note):
+    assert _advice(Action("First."), action).text.count("pipx install .") == has_note
