@@ -4,11 +4,15 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from msgspec.structs import replace
 
 from raftlab.session import open_traces
 from raftlab.session.debug.diagnosed_run import DiagnosedRun
+from raftlab.session.debug.loaded_run import LoadedRun
+from raftlab.session.debug.scans import DebugScans
 from raftlab.session.debug.view import words_of_event
+from raftlab.session.debug.workbench import Workbench
 from tests.cli.test_contract import raftlab
 from tests.diagnose.test_outages import OUTAGES, recorded
 from tests.diagnose.test_short_outages import write_logs
@@ -47,3 +51,17 @@ def test_a_late_refusal_says_that_the_candidate_has_already_won(tmp_path: Path) 
     said = [words_of_event(timeline, it, ()) for it in timeline.postings("VoteRefused")]
 
     assert ["already won" in it for it in said] == [True, False, False]
+
+
+def loaded(name: str) -> LoadedRun:
+    run = DiagnosedRun.of(recorded(*sorted((OUTAGES / name).glob("*.log*"))))
+    return LoadedRun(run, DebugScans(Workbench(run.timeline)))
+
+
+@pytest.mark.parametrize(("name", "node"), [("twice-34", "n2"), ("readd-35", "n3")], ids=["still runs", "was removed"])
+def test_a_new_start_does_not_prove_a_crash(name: str, node: str) -> None:
+    run = loaded(name)
+
+    said = [run.view_at(it).sentence for it in run.timeline.postings("NodeCrashed")]
+
+    assert f"{node} logs a new start. Perhaps it stopped or crashed at an unknown earlier time." in said

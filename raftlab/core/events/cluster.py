@@ -176,7 +176,7 @@ class NodeCrashed(Event, frozen=True, gc=False):
     If `torn` is set, the disk lost data that an fsync had saved, so the node refuses to restart (see DiskFoundTorn).
     If `never_ran` is set, this isn't a real crash: nobody has started the node yet.
     If `stopped` is set, this isn't a real crash either: the process got a signal to stop.
-    If `earlier` is set, the log file shows only a restart. The node crashed at an unknown time before this restart.
+    If `earlier` is set, the log file shows only a new start. It doesn't show when or how the old process ended.
     """
 
     weight = MAJOR

@@ -44,8 +44,8 @@ def _command(event: e.CommandGiven) -> str:
 def _crashed(event: e.NodeCrashed) -> str:
     if event.never_ran:
         return tr("{node} has not started yet", node=event.node)
-    if event.earlier:
-        return tr("{node} crashed at an unknown earlier time", node=event.node)
+    if event.earlier:  # The old process can also have stopped without a log line, or it can still run.
+        return tr("{node} logs a new start. Perhaps it stopped or crashed at an unknown earlier time", node=event.node)
     if event.stopped:
         return tr("{node} stopped at this time or earlier, after a stop signal", node=event.node)
     if event.torn and event.last_index == 0:
