@@ -149,6 +149,7 @@ class Row(Struct, frozen=True):
         commit_index: If this isn't None, the picture shows the node's commit index.
         is_stopped: If true, this "crashed" node is down, but the log files show no crash.
         identity: If a name has several IDs, this text says which node the row is, such as "n3 before the restore".
+            In a debugger, it also names a learner.
         unlisted_by: This leader's list of voters lacks the node, although the node's own list has it.
         group: This label says which voters the node belongs to, or gives a fact such as "hasn't joined".
         remark: This text follows the node's last entry, such as "voted for n1".

@@ -65,3 +65,24 @@ def test_a_new_start_does_not_prove_a_crash(name: str, node: str) -> None:
     said = [run.view_at(it).sentence for it in run.timeline.postings("NodeCrashed")]
 
     assert f"{node} logs a new start. Perhaps it stopped or crashed at an unknown earlier time." in said
+
+
+@pytest.mark.parametrize(("name", "node"), [("snapcut-35", "n2"), ("learner-35", "n4")])
+def test_a_starting_node_with_a_leader_only_reads_the_old_lists_of_voters(name: str, node: str) -> None:
+    run = loaded(name)
+
+    said = [run.view_at(it).sentence for it in run.timeline.postings("ConfigChanged")]
+
+    used = [it for it in said if it.startswith(f"{node} now uses")]
+    assert used
+    assert all("voters n1, n2, n3" in it for it in used)
+
+
+def test_a_learner_has_a_label_until_it_becomes_a_voter() -> None:
+    run = loaded("learner-35")
+    changes = [it for it in run.timeline.postings("ConfigChanged") if run.timeline.event(it).node == "n4"]
+
+    rows = [run.scene_of(run.view_at(it)).after.rows for it in changes]
+
+    labels = [{row.name: row.label for row in it if row.label} for it in rows]
+    assert labels == [{"n4": "learner"}] * 5 + [{}]

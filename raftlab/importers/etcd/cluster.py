@@ -63,6 +63,8 @@ class Member(KnownNode):
     introduced: bool = False  # The trace has the node's first event.
     up: bool = False
     booting: bool = False  # The process has started, but has had no leader and has started no election yet.
+    unread_nodes: frozenset[str] = frozenset()  # The starting node has not yet read the entries that add these nodes.
+    reads_until_us: int = 0  # After this time, the node no longer counts as starting, even with `unread_nodes`.
     removed: bool = False
     is_lost: bool = False  # Another node's connection to this node has broken, and no new one has followed.
     signal: int | None = None  # the position of the event about the signal that stops the process

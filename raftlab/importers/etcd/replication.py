@@ -18,6 +18,8 @@ if TYPE_CHECKING:
 
 _PROGRESS: Final = re.compile(r"(?:State|ProgressState)(\w+) match=(\d+) next=(\d+)", re.ASCII)
 _OLD_PROGRESS: Final = re.compile(r"next = (\d+), match = (\d+), state = (?:ProgressState)?(\w+)", re.ASCII)
+_LONGEST_START_US: Final = 2_000_000
+"""We assume that a node reads its old configurations in this time. After that, a change can be new."""
 _NODE_LIST: Final = re.compile(r"(voters|learners)=\(([\d ]*)\)(?:&&\(([\d ]*)\))?", re.ASCII)
 
 
@@ -96,11 +98,25 @@ def config(builder: Builder, member: Member, fact: Fact) -> str | None:
     )
     if changed == member["config"]:
         return REPEATS
-    member.use_config(changed, cause=member.cause_of(fact), starting=member.booting)
+    _note_unread_nodes(builder, member, changed, fact.at_us)
+    member.use_config(changed, cause=member.cause_of(fact), starting=member.booting or bool(member.unread_nodes))
     for name in [each for each in member.progress if each not in changed.members()]:
         member.emit(e.PeerForgotten, peer=name)
         del member.progress[name]
     return None
+
+
+def _note_unread_nodes(builder: Builder, member: Member, changed: Config, now_us: int) -> None:
+    """Update `member.unread_nodes`. A starting node logs an empty configuration, and then each old one.
+
+    It can find its leader before the last of these lines. So `member.booting` ends too early.
+    """
+    if not changed.members():
+        known = (it["config"] for it in builder.members.values() if it["config"] is not UNKNOWN)
+        member.unread_nodes = frozenset(name for it in known for name in it.members())
+        member.reads_until_us = now_us + _LONGEST_START_US
+    is_starting = now_us <= member.reads_until_us
+    member.unread_nodes = member.unread_nodes.difference(changed.members()) if is_starting else frozenset()
 
 
 def _names(builder: Builder, member: Member, numbers: str) -> tuple[str, ...]:

@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.events import NodeObserved, SourceNoted
+from raftlab.core.log import UNKNOWN
 from raftlab.language import tr
 from raftlab.scene.moment import Moments
 
@@ -51,6 +52,8 @@ def _with_remark(row: Row, run: DiagnosedRun, view: DebugView) -> Row:
         row = replace(row, is_removed=False, remark=tr("not in {node}'s cluster", node=founder), last=None)
     if remark := _about_process(row, run, view) or _about_role(row, view.cluster):
         return replace(row, remark=remark, last=None)
+    if _is_learner(row, view.cluster):
+        row = replace(row, identity=" · ".join(filter(None, (row.identity, tr("learner")))))
     return replace(row, is_stopped=_is_stopped(row, run, view.now_us))
 
 
@@ -84,6 +87,13 @@ def _about_role(row: Row, cluster: Cluster) -> str:
     if follower and row.is_role_unknown and not row.label:
         return tr("the leader, as far as {node} knows", node=follower)
     return ""
+
+
+def _is_learner(row: Row, cluster: Cluster) -> bool:
+    """Return whether a node is a learner. `row.is_learner` isn't enough: it is true for each node without a vote."""
+    configs = [it.config for it in cluster.nodes.values() if it.config is not UNKNOWN]
+    is_voter = any(row.name in it.voters for it in configs)  # A starting node can have an old configuration.
+    return row.is_learner and not (row.is_removed or is_voter) and any(row.name in it.learners for it in configs)
 
 
 def _is_stopped(row: Row, run: DiagnosedRun, now_us: int) -> bool:
