@@ -57,6 +57,11 @@ def share_of(count: int, total: int, kind: str = "", **values: object) -> str:
     return _SHARES[kind].format(count=count, total=total, **values)
 
 
+def is_share_of_votes(label: str, count: int, total: int) -> bool:
+    """Return whether a label such as "2 of 5 votes" counts votes or pre-votes, and names no candidate."""
+    return label in (share_of(count, total, "votes"), share_of(count, total, "pre-votes"))
+
+
 def runs(cluster: Cluster, name: str) -> bool:
     """Return whether a node runs. If its status is unknown, return True."""
     node = cluster.nodes.get(name)

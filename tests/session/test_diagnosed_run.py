@@ -7,6 +7,12 @@ from pathlib import Path
 import pytest
 from msgspec.structs import replace
 
+from raftlab.scene.cells import CellDrawing
+from raftlab.scene.colours import DARK
+from raftlab.scene.drawing.bars import draw_bars
+from raftlab.scene.drawing.layout import Layout
+from raftlab.scene.places import WIDE
+from raftlab.scene.shapes import Text
 from raftlab.session import open_traces
 from raftlab.session.debug.diagnosed_run import DiagnosedRun
 from raftlab.session.debug.loaded_run import LoadedRun
@@ -86,3 +92,15 @@ def test_a_learner_has_a_label_until_it_becomes_a_voter() -> None:
 
     labels = [{row.name: row.label for row in it if row.label} for it in rows]
     assert labels == [{"n4": "learner"}] * 5 + [{}]
+
+
+def test_the_bars_of_two_candidates_name_their_nodes() -> None:
+    run = loaded("killeach-34")
+    scenes = (run.scene_of(run.view_at(it)) for it in run.timeline.postings("VoteCounted"))
+    scene = next(it for it in scenes if len(it.after.bars) == 2)
+
+    terminal = "\n".join(CellDrawing(80, 14, DARK).draw(scene).lines())
+    site = [it.text for it in draw_bars(Layout(DARK, scene.after, scene.after, WIDE)) if isinstance(it, Text)]
+
+    labels = ["n3: 1 of 5 votes", "n4: 1 of 5 votes"]
+    assert [(it in terminal, it in site) for it in labels] == [(True, True)] * 2

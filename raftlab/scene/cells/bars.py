@@ -11,7 +11,7 @@ from raftlab.language import tr
 from raftlab.scene.cells.canvas import BOLD
 from raftlab.scene.cells.palette import DIM, hue
 from raftlab.scene.cells.places import MARGIN
-from raftlab.scene.reach import share_of
+from raftlab.scene.reach import is_share_of_votes, share_of
 from raftlab.scene.short_names import short_name
 
 if TYPE_CHECKING:
@@ -54,7 +54,16 @@ def _paint_neighbours(painting: Painting, bars: list[Bar], ys: list[int], *, has
     for bar, y in zip(bars, ys, strict=True):
         _paint_bar(painting, bar, y, bar.title if has_title and fits and y == ys[0] else "")
     if label := _label(bars, -1 if fits else 0, painting.places.bar):
+        label = _with_candidate(painting, bars[0], label) if len(bars) == 1 else label
         painting.canvas.text(MARGIN, below if fits else above, f"{label} ", painting.palette.ink, style=BOLD)
+
+
+def _with_candidate(painting: Painting, bar: Bar, label: str) -> str:
+    """Add the node's name to a count of votes, if another node has a bar, too. The label could belong to that bar."""
+    has_rival = any(it.node != bar.node for it in painting.picture.fitting_bars())
+    named = tr("{node}: {quotation}", node=short_name(bar.node), quotation=label)
+    is_unclear = has_rival and is_share_of_votes(label, len(bar.counted), len(bar.voters))
+    return named if is_unclear and cells(named) <= painting.places.bar else label
 
 
 def _wanted_y(painting: Painting, bar: Bar) -> int:

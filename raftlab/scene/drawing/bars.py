@@ -14,6 +14,7 @@ from raftlab.scene.colours import mix, term_colour, term_line
 from raftlab.scene.drawing.layout import SMALLEST, Layout
 from raftlab.scene.drawing.parts import draw_ballot, draw_label, inner_edges
 from raftlab.scene.measure import size_to_fit, width_of
+from raftlab.scene.reach import is_share_of_votes
 from raftlab.scene.shapes import DASHED, Box, Circle, Path, Shape, Text, faded, moved
 from raftlab.scene.short_names import short_name
 
@@ -90,7 +91,8 @@ def _bars_at_left(layout: Layout) -> list[Shape]:
     height = 84.0 if apart >= 210 and not is_tight else 56.0
     for rank, place in enumerate(order):
         bar = bars[place]
-        if layout.has_rivals and bar.has_votes and bar.label and len(bars) > 1:
+        has_votes = bar.has_votes or is_share_of_votes(bar.label, len(bar.counted), len(bar.voters))
+        if layout.has_rivals and has_votes and bar.label and len(bars) > 1:
             # A label between two bars could belong to either of them, so name the node.
             bar = replace(bar, label=tr("{node}: {quotation}", node=bar.node, quotation=bar.label))
         above = middles[order[rank - 1]] if rank else -inf
