@@ -7,9 +7,11 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
+from msgspec.structs import replace
 
 from raftlab.cli.diagnose import command
 from raftlab.diagnose import as_text
+from raftlab.diagnose.advice.completion import _with_rebuild_as_last_resort
 from tests.diagnose.test_outages import ANSWERS, OUTAGES, diagnosed
 from tests.diagnose.test_short_outages import write_logs
 
@@ -110,3 +112,17 @@ def test_after_a_rebuild_the_lost_writes_come_first() -> None:
     main = diagnosed(OUTAGES.parent / "rebuilds" / "restored-after-empty-starts").findings[0]
 
     assert main.place_of("repeat-writes") == 0
+
+
+@pytest.mark.parametrize(("purpose", "is_hidden"), [("repeat-writes", False), ("start", True)])
+def test_the_main_rebuild_stays_visible_if_another_finding_needs_one_of_its_steps(
+    purpose: str, is_hidden: bool, tmp_path: Path
+) -> None:
+    write_logs("healthy; 10 ab stops; 15 c asks 3", tmp_path / "logs")
+    (found,) = diagnosed(tmp_path / "logs").findings
+    main = replace(found, do_first=tuple(replace(it, is_last_resort=False) for it in found.do_first))
+    other = replace(main, kind="restored", do_first=tuple(it for it in main.do_first if it.purpose == purpose))
+
+    main = _with_rebuild_as_last_resort(main, (main, other))
+
+    assert any(it.is_last_resort for it in main.do_first) == is_hidden

@@ -221,6 +221,12 @@ def test_the_key_m_acts_on_the_chosen_node(lesson: str, step: str, keys: str, co
     assert [it.command for it in after_keys(lesson, step, keys).player.actions] == [command]
 
 
+def test_the_chosen_node_answers_only_the_first_question() -> None:
+    view = after_keys("partial-partitions", "deaf-node", "vote 2 m").view()
+
+    assert (view.scene.sentence, view.message) == ("Choose the other end of n2's link.", "")
+
+
 @pytest.mark.parametrize(
     ("lesson", "step"),
     [
