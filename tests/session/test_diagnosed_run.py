@@ -4,11 +4,21 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from msgspec.structs import replace
 
+from raftlab.scene.cells import CellDrawing
+from raftlab.scene.colours import DARK
+from raftlab.scene.drawing.bars import draw_bars
+from raftlab.scene.drawing.layout import Layout
+from raftlab.scene.places import WIDE
+from raftlab.scene.shapes import Text
 from raftlab.session import open_traces
 from raftlab.session.debug.diagnosed_run import DiagnosedRun
+from raftlab.session.debug.loaded_run import LoadedRun
+from raftlab.session.debug.scans import DebugScans
 from raftlab.session.debug.view import words_of_event
+from raftlab.session.debug.workbench import Workbench
 from tests.cli.test_contract import raftlab
 from tests.diagnose.test_outages import OUTAGES, recorded
 from tests.diagnose.test_short_outages import write_logs
@@ -47,3 +57,50 @@ def test_a_late_refusal_says_that_the_candidate_has_already_won(tmp_path: Path) 
     said = [words_of_event(timeline, it, ()) for it in timeline.postings("VoteRefused")]
 
     assert ["already won" in it for it in said] == [True, False, False]
+
+
+def loaded(name: str) -> LoadedRun:
+    run = DiagnosedRun.of(recorded(*sorted((OUTAGES / name).glob("*.log*"))))
+    return LoadedRun(run, DebugScans(Workbench(run.timeline)))
+
+
+@pytest.mark.parametrize(("name", "node"), [("twice-34", "n2"), ("readd-35", "n3")], ids=["still runs", "was removed"])
+def test_a_new_start_does_not_prove_a_crash(name: str, node: str) -> None:
+    run = loaded(name)
+
+    said = [run.view_at(it).sentence for it in run.timeline.postings("NodeCrashed")]
+
+    assert f"{node} logs a new start. Perhaps it stopped or crashed at an unknown earlier time." in said
+
+
+@pytest.mark.parametrize(("name", "node"), [("snapcut-35", "n2"), ("learner-35", "n4")])
+def test_a_starting_node_with_a_leader_only_reads_the_old_lists_of_voters(name: str, node: str) -> None:
+    run = loaded(name)
+
+    said = [run.view_at(it).sentence for it in run.timeline.postings("ConfigChanged")]
+
+    used = [it for it in said if it.startswith(f"{node} now uses")]
+    assert used
+    assert all("voters n1, n2, n3" in it for it in used)
+
+
+def test_a_learner_has_a_label_until_it_becomes_a_voter() -> None:
+    run = loaded("learner-35")
+    changes = [it for it in run.timeline.postings("ConfigChanged") if run.timeline.event(it).node == "n4"]
+
+    rows = [run.scene_of(run.view_at(it)).after.rows for it in changes]
+
+    labels = [{row.name: row.label for row in it if row.label} for it in rows]
+    assert labels == [{"n4": "learner"}] * 5 + [{}]
+
+
+def test_the_bars_of_two_candidates_name_their_nodes() -> None:
+    run = loaded("killeach-34")
+    scenes = (run.scene_of(run.view_at(it)) for it in run.timeline.postings("VoteCounted"))
+    scene = next(it for it in scenes if len(it.after.bars) == 2)
+
+    terminal = "\n".join(CellDrawing(80, 14, DARK).draw(scene).lines())
+    site = [it.text for it in draw_bars(Layout(DARK, scene.after, scene.after, WIDE)) if isinstance(it, Text)]
+
+    labels = ["n3: 1 of 5 votes", "n4: 1 of 5 votes"]
+    assert [(it in terminal, it in site) for it in labels] == [(True, True)] * 2
