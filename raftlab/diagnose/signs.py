@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Sequence
 from functools import cache, lru_cache
+from string import ascii_lowercase, ascii_uppercase
 from typing import TYPE_CHECKING, Any, Final, Literal, cast
 
 from msgspec import Struct
@@ -26,6 +27,8 @@ if TYPE_CHECKING:
 
 _LONGEST_NOTE: Final = 1500
 """The patterns see only this many characters of a line, because they are slow on very long lines."""
+_LOWER_CASE: Final = str.maketrans(ascii_uppercase, ascii_lowercase)
+"""`str.lower` can change the length of a text. Then a match's positions wouldn't fit the original."""
 _MOST_EVENTS_OF_A_START: Final = 20
 """A candidate sends its vote requests within this many events after it starts the election."""
 _NORMAL_SPEED_PPM: Final = 1_000_000
@@ -212,9 +215,11 @@ def _line_reader(signs: tuple[tuple[str, str], ...]) -> Callable[[str], tuple[Si
             if (fields := form.read(line)) is not None:
                 return name, _logged(line, fields)
         risky = notes.RISKY_SETTING.read(line)  # This note only wraps a line of the system.
+        text = (risky["setting"] if risky else line)[:_LONGEST_NOTE]
+        lower = text.translate(_LOWER_CASE)
         for name, pattern in patterns:
-            if found := pattern.search(risky["setting"] if risky else line, 0, _LONGEST_NOTE):
-                return name, _logged(line, found.groupdict(""))
+            if found := pattern.search(lower):
+                return name, _logged(line, {it: text[slice(*found.span(it))] for it in pattern.groupindex})
         return "note", _logged(line, {})
 
     return read

@@ -30,7 +30,7 @@ def notes(system: str, texts: list[str]) -> Timeline:
 def test_each_pattern_is_the_first_that_fits_a_sample(system: str) -> None:
     patterns = {text: pattern_of(text) for texts in system_of(system).signs.values() for text in texts}
     samples = inputs_of(f"signs/{system}")
-    used = {next((text for text, it in patterns.items() if it.search(sample)), "") for sample in samples}
+    used = {next((text for text, it in patterns.items() if it.search(sample.lower())), "") for sample in samples}
     shared = {text for texts in system_of("general").signs.values() for text in texts if system != "general"}
 
     assert patterns.keys() - used - shared == set()
@@ -44,7 +44,10 @@ def test_each_sample_gives_its_sign_and_each_sign_its_answer(system: str) -> Non
 
     def result(sample: str) -> list[str]:
         sign = signs[sample]
-        readers = (*(it.read(sample) for it in _OWN_NOTES), *(it.search(sample) and it.groupindex for it in patterns))
+        readers = (
+            *(it.read(sample) for it in _OWN_NOTES),
+            *(it.search(sample.lower()) and it.groupindex for it in patterns),
+        )
         names = next((it for it in readers if it is not None), ())  # Show the parts in the order of the line.
         parts = {name: getattr(sign.logged, name) for name in ("fatal", *names)}
         values = {**parts, "took_us": sign.at_us - sign.start_us}

@@ -226,10 +226,14 @@ def system_of(source: str) -> System:
 
 
 def pattern_of(text: str) -> re.Pattern[str]:
-    """Compile a regular expression in which `…` is any text, `{name}` is one word, and `{name…}` is the rest."""
+    """Compile a regular expression in which `…` is any text, `{name}` is one word, and `{name…}` is the rest.
+
+    The pattern fits only a text in lower case. With `re.IGNORECASE`, a search would take more than twice as long.
+    """
+    text = re.sub(r"\\.|\(\?P|([A-Z])", lambda it: it[0].lower() if it[1] else it[0], text)
     text = re.sub(r"\{([a-z_]+)…\}", r"(?P<\1>.+)", text)
     text = re.sub(r"\{([a-z_]+)\}", lambda it: rf"(?P<{it[1]}>[^\s,()\[\]\"]+)", text)
-    return re.compile(text.replace("…", ".*?"), re.IGNORECASE)
+    return re.compile(text.replace("…", ".*?"))
 
 
 def _system(name: str) -> System:

@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from raftlab.importers.etcd.log.envelopes import Wrapping
     from raftlab.importers.etcd.log.file_facts import FileFacts
 
+_JSON: Final = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"))
 _LEFT: Final = "permanently removed from the cluster"
 _WITH_CLUSTER: Final = (
     "published local member to cluster through raft",
@@ -68,9 +69,7 @@ def _with_fields(text: str, fields: Fields) -> str:
 
 def _as_logged(value: object) -> str:
     """Return a value as the file has it, so that the reader can search for it. A text loses its outer quotes."""
-    if isinstance(value, str):
-        return json.dumps(value.strip(), ensure_ascii=False)[1:-1]
-    return json.dumps(value, ensure_ascii=False, separators=(",", ":"))
+    return _JSON.encode(value.strip())[1:-1] if isinstance(value, str) else _JSON.encode(value)
 
 
 class _ZapLine:
