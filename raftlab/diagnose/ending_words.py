@@ -146,7 +146,7 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
     """Return a sentence about the writes at the end of the files, or "" if there is nothing to add."""
     ending = known.ending
     if ending.enough and known.has_alarm():
-        return tr("An alarm seems to be on. During an alarm, etcd refuses each `put`.")
+        return tr("An alarm still seems to be on at the end of these files. During an alarm, etcd refuses each `put`.")
     if ending.leader and known.can_have_kept_alarm(ending.cluster):
         return _KEPT_ALARM
     if known.lacks_old_data():

@@ -24,7 +24,7 @@ _ONLY_REMOVED: Final = tr(
     "To see the state of the cluster, give raftlab the log files of the other nodes."
 )
 _TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.")
-_NEW_CLUSTER: Final = tr("These files begin with a new, empty cluster.")
+_NEW_CLUSTER: Final = tr("These files begin with a new, empty cluster. That is trouble only if you expected old data.")
 _OLD_ALARM: Final = tr(
     "An alarm from before these files can still be on, because a restart doesn't end it. "
     "To check this, run `etcdctl alarm list`."

@@ -150,7 +150,7 @@ TEXTS_BY_RULE: Final = {
         tr("A leader needs votes from a majority in its own term."),
         _TWO_LEADERS,
         _COUNTING,
-        checklist=(_MAJORITY_SIZE, _LATE_VOTE, _COUNT_ONCE),
+        checklist=(_MAJORITY_SIZE, _COUNT_ONCE, _LATE_VOTE),
     ),
     "Election Safety": RuleTexts(
         "5.2",

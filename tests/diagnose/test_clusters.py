@@ -43,7 +43,7 @@ def test_each_node_ends_in_the_cluster_of_its_data(folder: str, clusters: list[l
 @pytest.mark.parametrize(
     ("folder", "right", "wrong"),
     [
-        ("alarm-then-restore", "can still have the alarm", "An alarm seems to be on"),
+        ("alarm-then-restore", "can still have the alarm", "An alarm still seems to be on"),
         ("leader-alone-others-full", "An alarm seems to be on in the cluster of n1 and n3", "can still have"),
         ("alone-others-stop", "n1 had formed a separate cluster", "nobody could write"),
         ("only-new-cluster-stops", "can't tell whether n1 and n2 still run", "end with a shutdown"),

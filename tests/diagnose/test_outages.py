@@ -266,7 +266,11 @@ def test_the_remarks_explain_a_surprising_leader(name: str, words: str) -> None:
         ("slowfollowers-35", "seems to be the leader, with a majority. raftlab can't tell whether writes", False),
         ("latency-35", "a majority. raftlab can't tell whether writes succeed.", False),
         ("dead-35", "n3 is down. If one more node fails, nobody can write. raftlab can't tell whether writes", False),
-        ("full-35", "An alarm seems to be on. During an alarm, etcd refuses each `put`.", True),
+        (
+            "full-35",
+            "An alarm still seems to be on at the end of these files. During an alarm, etcd refuses each `put`.",
+            True,
+        ),
         ("fullfixed-35", "The trouble seems to be over.", False),
         ("torn-35", "nobody can write: n1 and n2 are down.", True),
         ("cid-35", "2 separate clusters, each with its own data.", False),
@@ -286,7 +290,11 @@ def test_the_ending_says_only_what_the_files_show(name: str, words: str, cannot_
         ("frozen-35", "is 5.8 s late.", "blame a slow disk"),
         ("exp-35", "1  07:27:38  At first, n2 refuses n3's certificate for this reason", "whether the change at"),
         ("away-35/n3.log.gz", "to n1 and n2. If you didn't stop n1 and n2, check whether they still run.", "to n2."),
-        ("full-35", "An alarm seems to be on. During an alarm, etcd refuses each `put`.", "to lead a majority"),
+        (
+            "full-35",
+            "An alarm still seems to be on at the end of these files. During an alarm, etcd refuses each `put`.",
+            "to lead a majority",
+        ),
     ],
 )
 def test_an_answer_has_no_sentence_that_points_the_wrong_way(path: str, words: str, confusing: str) -> None:

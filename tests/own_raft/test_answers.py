@@ -1131,14 +1131,16 @@ def test_a_snapshot_needs_a_term_above_0(path, first, terms, has_note, has_hint)
     assert bool(answer.hints) == has_hint
 
 
-@pytest.mark.parametrize("win", ["leader", "candidate"])
-def test_the_proof_shows_the_real_votes_and_no_vote_from_an_earlier_election(path, win):
+@pytest.mark.parametrize(
+    ("win", "lines", "first"), [("leader", [10, 11, 12], "Check"), ("candidate", [8, 10, 11, 12], "A vote")]
+)
+def test_the_proof_shows_the_real_votes_and_no_vote_from_an_earlier_win(path, win, lines, first):
     earlier = f"a term=1 role=candidate vote=a; b term=1 vote=a; c term=1 vote=a; a role={win}"
     path.write_text(recording(f"{earlier}; a term=2 role=candidate; d term=2 vote=a; a role=leader", "abcde"))
 
     found = check(path).first
-    assert [it.line for it in found.steps] == [10, 11, 12]
-    assert found.rule.checklist[0].startswith("Check")
+    assert [it.line for it in found.steps] == lines
+    assert found.rule.checklist[0].startswith(first)
 
 
 @pytest.mark.parametrize(("log", "first"), [("111", "Append only"), ("11", "Before the node")])
@@ -2049,13 +2051,11 @@ def test_the_timer_hint_begins_with_a_snapshot_that_the_candidate_needs(path, ha
     assert ("InstallSnapshot" in hint.advice[0]) == has_snapshot
 
 
-def test_an_old_vote_is_not_blamed_if_the_leader_can_have_counted_a_new_vote_twice(path):
+def test_an_old_vote_is_not_the_only_suspect_if_the_leader_can_have_counted_a_new_vote_twice(path):
     first = "a term=1 role=candidate vote=a; c term=1 vote=a; d term=1 vote=a; e term=1 vote=a"
     second = "a term=2; b term=2 vote=a; a role=leader; c term=2 vote=none; d term=2 vote=none; e term=2 vote=none"
     path.write_text(recording(f"{first}; {second}", "abcde"))
 
     text = " ".join(run("check", path).stdout.split())
 
-    assert "a leads term 2 with 2 of 5 votes" in text
-    assert "Count each voter only once" in text
-    assert "older term" not in text
+    assert "older term 1. Perhaps a counts it, or counts a newer vote twice." in text

@@ -68,8 +68,8 @@ APART = "partition: [[n1, n2], [n3]]"
         (3, "", f"{LEARNER}|200 crash: n2|250 crash: n4|250 restart: n2", "n2 restarts", "It has no vote"),
         (3, "", "100 set: {pre-vote: true}|100 set: {pre-vote: false}", "n1 leads", "uses PreVote"),
         (3, "", "100 clock: {node: n2, rate: 1.000002}", "1.000002 times", "runs 1 times"),
-        (3, "", "100 crash: n2|110 transfer: n2", "n1 can't reach n2. n1 accepts new commands again", "another node"),
-        (3, "", "100 timer: {node: n3, after: 0s}|100 transfer: n2", "The transfer to n2 has failed", "can't reach"),
+        (3, "", "100 crash: n2|110 transfer: n2", "n1 gets no answers from n2. n1 accepts new", "another node"),
+        (3, "", "100 timer: {node: n3, after: 0s}|100 transfer: n2", "The transfer to n2 has failed", "no answers"),
         (3, "", "100 transfer: n2", "n2 becomes the leader", "has failed"),
         (3, "", "100 disk: {node: n2, fsync: 1ms, jitter: 90ms}", "at least 1 ms", "takes 1 ms"),
         (

@@ -43,7 +43,7 @@ def with_change_check(known: Evidence, finding: Finding, changes: list[Change], 
     else:
         check = tr("Ask your team whether this change at {time} was a mistake: “{change}”", time=time, change=change)
     has_less_space = finding.kind == "no-space" and first.flag == "quota-backend-bytes" and not first.can_raise_a_limit
-    if has_less_space and any(first.node in it.stops and first.flag in it.text for it in finding.do_first):
+    if has_less_space and any(it.purpose == "equal-limits" and first.node in it.stops for it in finding.do_first):
         return finding  # The advice already raises this node's limit.
     stops = (first.node,) if has_less_space or _TLS_FLAG.search(first.flag) else ()
     text = sentences(check, _how_to_undo(first.node, [first] if has_less_space else changes) if stops else "")
@@ -69,7 +69,8 @@ def with_change_check(known: Evidence, finding: Finding, changes: list[Change], 
     )
     if finding.kind == "no-majority" and first.is_membership:  # Without a majority, nobody can undo this change.
         place = len(finding.do_first)
-    elif finding.kind == "certificate-early":  # A wrong clock can make a good new certificate fail.
+    elif finding.kind == "certificate-early" or (finding.kind, first.kind) == ("unreachable", "new-version"):
+        # A wrong clock can make a good new certificate fail. And a silent node's own error says more than an upgrade.
         place = 1
     else:
         place = finding.first_place_for_a_restart() if stops else 0

@@ -76,6 +76,7 @@ Purpose = Literal[
     "ask-leader",  # The action asks a silent leader whether it still leads. One answer is enough for all findings.
     "choose-cluster",  # The action stops one of two clusters. A rebuild makes this unnecessary.
     "find-error",  # The action only asks what stops or blocks the nodes that it names.
+    "equal-limits",  # The action gives the nodes in `stops` the same size limit as the other nodes.
     "add-node",  # The command adds a node to the cluster.
     "remove-new-voter",  # The command removes an added voter that has never answered.
     "prepare-rebuild",  # The action says when to rebuild the cluster. The actions of "rebuild" follow it.

@@ -341,7 +341,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       reason: Do this only once for each node.
     - &restore-chosen
-      - text: "If you have chosen a file, restore each node from it (DB in the command). For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage. Then start each restored node with its NEW_DIR."
+      - text: "If you have chosen a file, restore each node from it (DB in the command). For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage. Then start each restored node with `--data-dir NEW_DIR`."
         wipes: true
         purpose: new-cluster
         command: |-
@@ -724,6 +724,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {<<: *same-hashes, text: "After the repair, check that all nodes have the same hash. Stop the clients for this check.", wipes: true}
   no-space:
     - text: "{?!back}{?limit_is_still_low}Restart {low_limit} with the same `--quota-backend-bytes` as the other nodes. Then remove the alarm. If the alarm stays off, skip the next steps."
+      purpose: equal-limits
       stops: [low_limit]
       command: etcdctl alarm disarm
     - text: "{?!back}{?defragmented}If each database is now below its limit, remove the alarm and skip the next steps."
@@ -1161,18 +1162,19 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!is_new}If {node} has run before and nobody has removed it, its data is missing. Look for this data first. If you find it, correct `--data-dir` or the mount, and start {node}."
       risk: *empty-vote
       reason: "etcd logs this error only if it finds no WAL. If the data is lost, wait for a majority. Then remove {node}, and add it again."
-    - text: "{?cannot_commit}{?!is_second_voter}Check whether {stored_url} is the right address. If it is, put it into {node}'s `--initial-cluster`. Then start {node}."
+    - text: "{?cannot_commit}{?!is_second_voter}Check whether {node} or another node really uses {stored_url}. If so, put this address into {node}'s `--initial-cluster`. Then start {node}."
       reason: "If this is {node}'s own address, also put it into `--initial-advertise-peer-urls` and `--listen-peer-urls`.\nIf this address has a typing mistake, first start each other voter that is down. With a majority, `etcdctl member update` can correct the address. Rebuild the cluster only if you can't get a majority."
-    - text: "{?cannot_commit}{?is_second_voter}Check whether {stored_url} is the right address. If it is, put it into {node}'s `--initial-cluster`. Then start {node}."
+    - text: "{?cannot_commit}{?is_second_voter}Check whether {node} or another node really uses {stored_url}. If so, put this address into {node}'s `--initial-cluster`. Then start {node}."
       reason: "If this is {node}'s own address, also put it into `--initial-advertise-peer-urls` and `--listen-peer-urls`."
-    - text: "{?cannot_commit}{?is_second_voter}If {stored_url} has a typing mistake, so that no node can use it, rebuild the cluster without {node}. For this, go to the steps under “Also found” now."
+    - text: "{?cannot_commit}{?is_second_voter}If {stored_url} has a typing mistake, so that no node can use it, rebuild the cluster without {node}. The steps of this rebuild are under “Also found”. Do them now."
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
     - &copy-urls
       text: "{?enough}List the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`."
       command: etcdctl member list -w table
       reason: "A line without a name shows a node that was added, but has never joined. Perhaps this node is {node}. Run `etcdctl member add` only if no line belongs to {node}. If {node}'s line has a wrong peer URL, correct it before you start {node}: run `etcdctl member update ID --peer-urls=RIGHT_URL`."
     - <<: *copy-urls
-      text: "{?cannot_commit}If {node} still can't start, list the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`. Without a majority, the command can fail."
+      text: "{?cannot_commit}{?!is_second_voter}If {node} still can't start, list the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`. Without a majority, the command can fail."
+    - text: "{?cannot_commit}{?is_second_voter}If {node} still can't start, check that its `--initial-cluster` has the name and the peer URL of both nodes."
     - text: "{?unequal}Check that `--initial-cluster` lists no removed node, and that each node has a different name there."
       reason: etcd counts two URLs with the same name as one node.
   already-running:

@@ -215,7 +215,7 @@ empty-disk:
       - "{?as_new}{node} tries again. It had confirmed {had} entries, but they are missing. So {node} stops."
       - "{node} had confirmed {had} entries. Now its log lacks these entries, so {node} stops."
       - "{node} finds no data."
-    as_new: &starts-as-new "{node} starts as a new node, with an empty log. But {node} has run in this cluster before, so etcd stops."
+    as_new: &starts-as-new "{node} starts as a new node, with an empty log. But {node} has run in this cluster before, so etcd stops with the error `has already been bootstrapped`."
     start: "{?!as_new}{node} restarts with an empty log."
     stop: *stops
     back: &works
@@ -794,7 +794,7 @@ peer-url-mismatch:
   add: [add_unused_id]
   headline:
     - "{?unequal}{node} could not join: its `--initial-cluster` listed the wrong number of nodes."
-    - "{node} could not join: its `--initial-cluster` didn't list {stored_url}. The cluster had stored this address."
+    - "{node} could not join: the cluster expected a node at {stored_url}. But {node}'s `--initial-cluster` had no such address."
     - "{?unmatched}{node} could not join. An address in its `--initial-cluster` differed from the address that the cluster had stored."
     - "{node} could not start: its flags didn't match the list of the cluster's nodes."
   together: "{nodes} could not start: their flags didn't match the list of the cluster's nodes."
@@ -1072,8 +1072,8 @@ majority-lost:
     - "{?runs_again}From about {time} on, nobody can write. {alone} restarted, but found no majority."
     - "From about {time} on, nobody can write."
   steps:
-    slow_stop: "{node} got a signal at {signal.time}, but stops only now. With {down_first} down, the cluster has no majority."
-    first: ["{?first.is_new_start}{node} tries to start. So it was probably not running before. With {down_first} down, the cluster has no majority.", "{?first.unseen}{node} stopped at this time or earlier. With {down_first} down, the cluster has no majority.", "{?first.is_signal}{node} gets a signal, and starts to shut down. With {down_first} down, the cluster has no majority.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. With {down_first} down, the cluster has no majority.", "{?first.is_crash}{node} crashes. With {down_first} down, the cluster has no majority.", "{first.observer} loses contact with {node}, which has probably stopped. With {down_first} down, the cluster has no majority.", "{node} stops. With {down_first} down, the cluster has no majority."]
+    slow_stop: "{node} got a signal at {signal.time}, but stops only now. The cluster has no majority without {down_first}."
+    first: ["{?first.is_new_start}{node} tries to start. So it was probably not running before. The cluster has no majority without {down_first}.", "{?first.unseen}{node} stopped at this time or earlier. The cluster has no majority without {down_first}.", "{?first.is_signal}{node} gets a signal, and starts to shut down. The cluster has no majority without {down_first}.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. The cluster has no majority without {down_first}.", "{?first.is_crash}{node} crashes. The cluster has no majority without {down_first}.", "{first.observer} loses contact with {node}, which has probably stopped. The cluster has no majority without {down_first}.", "{node} stops. The cluster has no majority without {down_first}."]
     stop: ["{?stop.is_new_start}{stop} tries to start. So it was probably not running before.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop.observer} loses contact with {stop}, which has probably stopped.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: ["{?runs_again}{alone} is running again, but finds no majority.", "{alone} has no leader now, and finds no majority."]

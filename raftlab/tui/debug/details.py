@@ -106,6 +106,7 @@ def _findings(view: DebugView, found: Diagnosis) -> list[Line]:
         text = f"{number}  {step.when}  {step.text}  {line_name(view.timeline, step.file, step.line)}"
         lines.append((Piece(text, "ink", BOLD if step.event == view.position else 0),))
     lines += [*_muted(sentences(main.effect, found.remarks, found.ending)), ()]
+    lines += _muted(tr("Then do this:")) if advice[1:] else []  # Without this line, the advice looks like more steps.
     lines += [line for later in advice[1:] for line in later]
     lines += _muted(found.write_test) if found.write_test else []
     for other in others:

@@ -17,7 +17,7 @@ addrestart-35:
 addtypo-35:
 - Somebody added a new node, but it didn't answer. So leader n1 lost its majority.
 addwrongport-34:
-- "n2 could not join: its `--initial-cluster` didn't list http://127.0.0.1:22019. The cluster had stored this address."
+- "n2 could not join: the cluster expected a node at http://127.0.0.1:22019. But n2's `--initial-cluster` had no such address."
 - Somebody added a new node, but it didn't answer. So leader n1 lost its majority.
 away-35:
 - n1 was probably cut off from the majority. The other nodes continued with leader n3.
@@ -157,7 +157,7 @@ tls-35:
 - The certificate from n3's address 10.99.0.3 or its CA didn't allow the usage `clientAuth`.
 - 'n3 could not start because of a setting: `open /var/lib/etcd.crt: no such file or directory`.'
 toolarge-35:
-- raftlab found no trouble in these files. n2 leads term 2. At 07:25:10, n2 and n3 lose their connections to n1. If you didn't stop n1, check whether it still runs. The last log line that raftlab uses is from 07:25:10. raftlab can't tell what happened later. These files begin with a new, empty cluster. A node doesn't log every pause or every failed request. If clients get errors, send a test request to each node. For example, run `etcdctl endpoint health --cluster`.
+- raftlab found no trouble in these files. n2 leads term 2. At 07:25:10, n2 and n3 lose their connections to n1. If you didn't stop n1, check whether it still runs. The last log line that raftlab uses is from 07:25:10. raftlab can't tell what happened later. These files begin with a new, empty cluster. That is trouble only if you expected old data. A node doesn't log every pause or every failed request. If clients get errors, send a test request to each node. For example, run `etcdctl endpoint health --cluster`.
 torn-35:
 - 'n2 could not start: its Raft log on disk (the WAL) had a damaged record. n1 also failed to start.'
 - 'n1 could not start: it didn''t find its Raft log on disk (the WAL).'

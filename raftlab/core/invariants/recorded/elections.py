@@ -150,15 +150,22 @@ class Elections:
         """
         node, proofs = leader.node, []
         voters = self._found.nodes_until(leader, self.voters[leader.term, node]) | {node}
-        if len(voters) > 1:
-            return []  # The leader can also have counted a vote of this term twice. A recording can't show which.
+        has_vote_from_another_node = len(voters) > 1
+        # With such a vote in this term, the votes for the leader's earlier wins are an unlikely cause.
+        wins = [term for term, it in self.leaders.items() if it.node == node] if has_vote_from_another_node else []
+        last_win = max(wins, default=-1)
         for (term, other), state in reversed(self.votes.items()):
             if self._found.is_majority(len(voters)):
                 break
-            if state.vote == node and term < leader.term and other not in voters:
+            if state.vote == node and last_win < term < leader.term and other not in voters:
                 text = stored(
                     "{node} votes for {vote}, but this vote is for the older term {term}. Perhaps {vote} counts it."
                 )
+                if has_vote_from_another_node:
+                    text = stored(
+                        "{node} votes for {vote}, but this vote is for the older term {term}. "
+                        "Perhaps {vote} counts it, or counts a newer vote twice."
+                    )
                 proofs.append(proof(state, "vote", text))
                 voters.add(other)
         return proofs

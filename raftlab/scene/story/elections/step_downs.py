@@ -119,7 +119,7 @@ class StepDowns:
         if event.cause is not None and isinstance(walk.timeline.event(event.cause), e.TimerFired):
             text = tr("{node} cancels the leadership transfer after a timeout.", node=name)
             if (target := walk.before.transfer_to) and target not in reached(walk.cluster, name):
-                cause = tr("{name} can't reach {missing}.", name=name, missing=target)
+                cause = tr("{name} gets no answers from {missing}.", name=name, missing=target)
         because = tr("{node} accepts new commands again.", node=name)
         if refused := _refused_commands(Past(walk.timeline, walk.now[0]), name):  # They leave a gap in the picture.
             what = listed(refused) if len(refused) <= 3 else tr("{count} commands", count=len(refused))
