@@ -15,7 +15,7 @@ def check_expected(name: str, text: str, suffix: str = ".txt") -> None:
     path = EXPECTED / f"{name}{suffix}"
     if os.environ.get("UPDATE_EXPECTED"):
         path.parent.mkdir(exist_ok=True)
-        path.write_text(text + "\n", "utf-8")
+        path.write_text(text.removesuffix("\n") + "\n", "utf-8")
     old = path.read_text("utf-8") if path.exists() else ""
     changes = "\n".join(unified_diff(old.splitlines(), text.splitlines(), path.name, "now", lineterm=""))
     assert not changes, f"If this change is right, run the test again with UPDATE_EXPECTED=1.\n{changes}"

@@ -1263,7 +1263,7 @@ def test_no_bar_of_reached_nodes_distracts_from_the_explanation_of_a_task(step: 
         ("joint-consensus", "old-list", "only the old list loses", "a leader waits"),
         ("joint-consensus", "one-majority", "Which side", "no connection"),
         ("joint-consensus", "one-majority", "Which side", "Wrong rule: "),
-        ("joint-consensus", "two-candidates", "both win term 3?", "The new list is n3, n4, n5"),
+        ("joint-consensus", "two-candidates", "both win term 3?", "the new list: n3, n4, n5"),
         ("joint-consensus", "two-candidates", "With the real rule", "only n3 voted for n1"),
         ("joint-consensus", "empty-node", "n3 is down", "n4 hasn't joined"),
         ("reads", "provoke", "A client asks", "a local read"),
