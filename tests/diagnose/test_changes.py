@@ -378,9 +378,9 @@ def test_the_answer_suggests_no_wrong_cause(outage: str, right: str, wrong: str,
 @pytest.mark.parametrize(
     ("flag", "steps", "words", "is_shown"),
     [
-        ("quota-size-bytes", "9 2 full", "undo the change and restart the node. Then remove the alarm", True),
+        ("quota-size-bytes", "9 2 full", "and restart it. Then remove the alarm", True),
         ("quota-size-bytes", "9 2 full", "alarm disarm`", False),
-        ("quota-size-bytes", "2 9 full", "undo the change", False),
+        ("quota-size-bytes", "2 9 full", "undo it", False),
         ("quota-size-bytes", "9 2 full 9", "was a mistake", False),
         ("wal-dir", "/old /new empty", "ls -la /old", True),
     ],

@@ -45,7 +45,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "only-the-follower-of-a-copy", "voter-added-long-before", "alarm-returns", "alarm-removed-too-early",
 "promoted-then-two-stop" (without the files of n3 and n4), "address-changed-back",
 "learner-starts-as-new", "removed-while-another-is-down", "upgrade-then-silent-node" (only the file of n1),
-"majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
+"all-quotas-lowered", "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
 """
@@ -102,8 +102,11 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("typo-then-crash", "Also found: n3 and n4 were down", "Also found: Somebody added"),
         ("alone-full-and-added-voter", "2. Restart n3 with the same", "2. Ask your team"),
         ("wrong-directory-stuck", "Later, at 09:00:05, n1 starts again", "n3 start again"),
-        ("full-cluster-loses-a-node/n3*", "undo the change and restart the node. Then remove", "first: Save"),
+        ("full-cluster-loses-a-node/n3*", "undo it on n3, and restart it. Then remove", "first: Save"),
         ("upgrade-then-silent-node", "first: Check that c631a9 is running", "first: Ask your team"),
+        ("all-quotas-lowered", "undo it on n1, n2 and n3", "If writes succeed again"),
+        ("second-node-starts-as-new/n1*", "but it never joined. Check whether", "first: Compare the data"),
+        ("../late-repairs/second-voter-typo", "Do them now", "First follow"),
         ("full-and-one-down", "5. If n3 is still down, start it", "5. Shrink"),
         ("copy-of-the-leader", "can't tell whether n2 still has a majority", "with a majority"),
         ("last-containers-two-wiped", "n2 and n3 started without their data and formed a", "whether the cluster is"),

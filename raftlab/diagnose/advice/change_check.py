@@ -45,13 +45,17 @@ def with_change_check(known: Evidence, finding: Finding, changes: list[Change], 
     has_less_space = finding.kind == "no-space" and first.flag == "quota-backend-bytes" and not first.can_raise_a_limit
     if has_less_space and any(it.purpose == "equal-limits" and first.node in it.stops for it in finding.do_first):
         return finding  # The advice already raises this node's limit.
-    stops = (first.node,) if has_less_space or _TLS_FLAG.search(first.flag) else ()
-    text = sentences(check, _how_to_undo(first.node, [first] if has_less_space else changes) if stops else "")
-    command = ""
-    if has_less_space and known.has_alarm():  # The next steps delete history, and nobody can undo that.
-        text = sentences(text, tr("Then remove the alarm. If writes succeed again, skip the next steps."))
-        command = "etcdctl alarm disarm"  # not translated
     same = sorted(it.node for it in rest if it.repeats(first))
+    stops = (first.node,) if has_less_space or _TLS_FLAG.search(first.flag) else ()
+    text, command = sentences(check, _how_to_undo(first.node, changes) if stops else ""), ""
+    if has_less_space:  # One node with the low limit is enough for an alarm.
+        undo = tr("If this lower limit was a mistake, undo it on {nodes}, and restart <nodes:it|them one at a time>.")
+        text = sentences(check, fill(undo, {"nodes": sorted({first.node, *same})}))
+    if has_less_space and known.has_alarm():  # The next steps delete history, and nobody can undo that.
+        text = sentences(
+            text, tr("Then remove the alarm, and write a key. If the alarm stays off for 10 s, skip the next steps.")
+        )
+        command = "etcdctl alarm disarm"  # not translated
     # The advice to undo a TLS flag already names the node's other TLS flags.
     named = [it for it in suspects if it.node == first.node and _TLS_FLAG.search(it.flag)]
     named = named if first in named else [first]

@@ -849,6 +849,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *stop-and-move
       text: "{?!data_dir}Stop {node}, and move its data directory to another place. Start {node} with `--initial-cluster-state=existing`."
   cluster-id-mismatch: &two-clusters
+    - text: "{?is_new}{?!never_joined}Somebody added {node}, but it never joined. Check whether it started without `--initial-cluster-state=existing`. If so, stop it, and move its data directory to another place. Then start it with this flag."
+      reason: "Keep the moved directory. If {node} now joins the cluster, and the cluster has all your keys, skip the next steps."
     - text: "{?never_joined}{?!weak_evidence}{?!no_leader_yet}Stop {node}, and move its data directory to another place. Start {node} with `--initial-cluster-token={other_token}`."
       stops: [node]
       reason: "Keep the moved directory. If {node} now joins the cluster, and the cluster has all your keys, skip the next steps."
@@ -1167,6 +1169,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?cannot_commit}{?is_second_voter}Check whether {node} or another node really uses {stored_url}. If so, put this address into {node}'s `--initial-cluster`. Then start {node}."
       reason: "If this is {node}'s own address, also put it into `--initial-advertise-peer-urls` and `--listen-peer-urls`."
     - text: "{?cannot_commit}{?is_second_voter}If {stored_url} has a typing mistake, so that no node can use it, rebuild the cluster without {node}. The steps of this rebuild are under “Also found”. Do them now."
+      purpose: drop-new-voter
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
     - &copy-urls
       text: "{?enough}List the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`."

@@ -437,7 +437,7 @@ new-instead-of-join:
   sign: other-cluster
   when: [find_empty_start_after_add]
   unless: [restored-differently, restore-mistake]
-  headline: "{node} started a new cluster, and didn't join the existing cluster of {added}."
+  headline: "{node} started a new cluster, and didn't join the existing cluster that {added} led."
   effect: *mismatch
   steps:
     start: "{node} starts without data, and gets a different cluster ID."

@@ -170,7 +170,7 @@ wipe-34:
 wipenew-35:
 - n2 found no data and could not start.
 addnew-34:
-- n2 started a new cluster, and didn't join the existing cluster of n1.
+- n2 started a new cluster, and didn't join the existing cluster that n1 led.
 halftls-35:
 - n3 expected TLS, but got connections without TLS. n2 could not connect to it.
 shortdb-35:
