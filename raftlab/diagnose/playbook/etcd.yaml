@@ -369,7 +369,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: `writes.sh` can repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            Replace OLD_DIR with one directory for each node, even a damaged one. Put spaces between them. If a node has several old directories, begin with the oldest one. Then repeat this step with each newer one. Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
+            Name one old directory of each node, even a damaged one: write `dir1 dir2 dir3` instead of OLD_DIR. If a node has used several directories with different data, repeat this step for each one, the oldest first. Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
             Lines that begin with `#` don't run, but they can be confirmed writes. Remove the `#` before each command that you need. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
             To run the commands, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`. From the snapshot until this run, clients must not write.
         - &last-writes

@@ -154,12 +154,12 @@ def _reads_disk(cluster: Cluster, count: int) -> str:
     if "forget-vote-at-restart" in cluster.off:
         return tr_count(
             "It reads only its term and log from its disk.",
-            "Each of them reads only its term and log from its disk.",
+            "Each restarted node reads only its term and log from its disk.",
             count,
         )
     return tr_count(
         "It reads its term, vote and log from its disk.",
-        "Each of them reads its term, vote and log from its disk.",
+        "Each restarted node reads its term, vote and log from its disk.",
         count,
     )
 
