@@ -45,6 +45,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "only-the-follower-of-a-copy", "voter-added-long-before", "alarm-returns", "alarm-removed-too-early",
 "promoted-then-two-stop" (without the files of n3 and n4), "address-changed-back",
 "learner-starts-as-new", "removed-while-another-is-down", "upgrade-then-silent-node" (only the file of n1),
+"new-address-then-all-killed-34",
 "all-quotas-lowered", "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
@@ -107,6 +108,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("all-quotas-lowered", "undo it on n1, n2 and n3", "If writes succeed again"),
         ("second-node-starts-as-new/n1*", "but it never joined. Check whether", "first: Compare the data"),
         ("../late-repairs/second-voter-typo", "Do them now", "First follow"),
+        ("new-address-then-all-killed-34", "All 3 nodes crashed", "n3 was already down"),
         ("full-and-one-down", "5. If n3 is still down, start it", "5. Shrink"),
         ("copy-of-the-leader", "can't tell whether n2 still has a majority", "with a majority"),
         ("last-containers-two-wiped", "n2 and n3 started without their data and formed a", "whether the cluster is"),
@@ -610,3 +612,11 @@ def test_a_pod_can_have_more_earlier_runs_than_python_allows_nested_calls(tmp_pa
     (tmp_path / "n2.log").write_text((tmp_path / "n2.log").read_text().replace("T06:", "T09:"))
 
     assert "1,104 times" in " ".join(CliRunner().invoke(main, ["diagnose", str(tmp_path)]).stdout.split())
+
+
+def test_the_advice_undoes_each_lowered_quota_even_if_the_old_values_differ(tmp_path: Path) -> None:
+    for file in (OUTAGES.parent / "during-repairs" / "all-quotas-lowered").iterdir():
+        old = b"4294967296" if file.name.startswith("n1") else b"2147483648"
+        (tmp_path / file.stem).write_bytes(gzip.decompress(file.read_bytes()).replace(b"2147483648", old))
+
+    assert "undo it on n1, n2 and n3" in as_text(diagnosed(tmp_path), 900)

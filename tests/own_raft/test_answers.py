@@ -2059,3 +2059,5 @@ def test_an_old_vote_is_not_the_only_suspect_if_the_leader_can_have_counted_a_ne
     text = " ".join(run("check", path).stdout.split())
 
     assert "older term 1. Perhaps a counts it, or counts a newer vote twice." in text
+    path.write_text(recording(f"{first}; {second.replace('b term=2 vote=a; ', '')}", "abcde"))
+    assert "older term 1. Perhaps a counts it." in " ".join(run("check", path).stdout.split())

@@ -71,6 +71,11 @@ APART = "partition: [[n1, n2], [n3]]"
         (3, "", "100 crash: n2|110 transfer: n2", "n1 gets no answers from n2. n1 accepts new", "another node"),
         (3, "", "100 timer: {node: n3, after: 0s}|100 transfer: n2", "The transfer to n2 has failed", "no answers"),
         (3, "", "100 transfer: n2", "n2 becomes the leader", "has failed"),
+        (3, "", "100 crash: n2|110 transfer: n2|200 restart: n2", "after a timeout", "no answers"),
+        (
+            3, "", "100 partition: [[n1], [n2, n3]]|101 transfer: n2|110 timer: {node: n2, after: 0s}|"
+            "150 timer: {node: n3, after: 0s}|190 heal:", "steps down", "has failed",
+        ),
         (3, "", "100 disk: {node: n2, fsync: 1ms, jitter: 90ms}", "at least 1 ms", "takes 1 ms"),
         (
             3, "", "100 crash: n2|110 transfer: n2|111 timer: {node: n1, timer: transfer, after: 1ms}",

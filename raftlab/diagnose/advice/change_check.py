@@ -50,7 +50,8 @@ def with_change_check(known: Evidence, finding: Finding, changes: list[Change], 
     text, command = sentences(check, _how_to_undo(first.node, changes) if stops else ""), ""
     if has_less_space:  # One node with the low limit is enough for an alarm.
         undo = tr("If this lower limit was a mistake, undo it on {nodes}, and restart <nodes:it|them one at a time>.")
-        text = sentences(check, fill(undo, {"nodes": sorted({first.node, *same})}))
+        lowered = {it.node for it in suspects if it.flag == first.flag and not it.can_raise_a_limit}
+        text = sentences(check, fill(undo, {"nodes": sorted(lowered)}))
     if has_less_space and known.has_alarm():  # The next steps delete history, and nobody can undo that.
         text = sentences(
             text, tr("Then remove the alarm, and write a key. If the alarm stays off for 10 s, skip the next steps.")

@@ -262,8 +262,9 @@ def _has_moved(history: ClusterHistory, refusal: Sign) -> bool:
     advertised = flags and re.fullmatch(IP_URL, flags.logged.url)
     if advertised and advertised[1] != tried:
         return True
-    # A listen address is often 0.0.0.0, so compare only its port.
-    port = tried.partition(":")[2]
+    host, _, port = tried.partition(":")
     settings = history.settings("listen-peer-urls", refusal.peer, refusal.at_us)
     with_this_port = [it for it in settings if port in re.findall(r":(\d+)", it.logged.value)]
-    return bool(with_this_port) and settings[-1] not in with_this_port
+    # A listen address can stand for all hosts. Then only its port counts.
+    with_this_host = [it for it in with_this_port if re.search(rf"0\.0\.0\.0|::|{re.escape(host)}:", it.logged.value)]
+    return bool(with_this_port) and settings[-1] not in (with_this_host or with_this_port)

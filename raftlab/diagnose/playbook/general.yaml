@@ -51,7 +51,7 @@ advice:
       starts: [down]
       reason: "A restart of {node} doesn't help, because {node} is no longer a voter. If the data of {down} is lost for ever, stop all nodes, and copy their data to a safe place. Then rebuild the cluster from the voter with the newest data. This data can be newer than your backup."
     - text: "{?!back}If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
-    - text: "{?back}If you still need {node}, add it again. Its data directory must be empty."
+    - text: "{?back}If you still need {node}, and nobody has added it again yet, add it now. Only then give it an empty data directory."
   repeated-transfers:
     - text: Find the script or the person that asks for these transfers. Make sure that these requests end.
     - text: "Before the next transfer, check that {peer} is running and has the leader's newest entries."
@@ -95,7 +95,7 @@ advice:
     - text: "If the memory ran out, find the client that reads `{large_read.key}`. Make it ask for less data at a time."
   killed:
     - &start {text: "{?!back}{?belongs}If {node} is still down, start it with its old data. You don't need to restart other nodes for this.", purpose: start, starts: [node]}
-    - {text: "On {node}'s machine, find out what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl logs --previous` and `kubectl describe pod`."}
+    - {text: "On {node}'s machine, find out what ended the process.", command: *killed, reason: "If you have stopped the node yourself, skip this step. In Kubernetes, also read `kubectl logs --previous` and `kubectl describe pod`."}
     - text: "{?long_timeout}If your network doesn't need such a long election timeout, lower `--election-timeout` on each node."
       reason: etcd's default is 1000 ms. Restart one node at a time, and only while all other nodes are healthy.
   stopped:

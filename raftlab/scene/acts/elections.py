@@ -14,7 +14,7 @@ from raftlab.scene.acts.director import Act, Flight, asking, majority_bars, with
 from raftlab.scene.acts.general import leader_bars
 from raftlab.scene.acts.messages import APART_MS, ROUND_TRIP_MS, SOON_US, answer_flights, is_back, look_of
 from raftlab.scene.picture import ASK, NEWER_LOG, NO, PRE_ASK, Bar
-from raftlab.scene.reach import config_of, confirmed_by, reached, runs
+from raftlab.scene.reach import config_of, confirmed_by, loses_all, reached, runs
 from raftlab.scene.words import names_node
 
 if TYPE_CHECKING:
@@ -215,7 +215,7 @@ def show_transfer(director: Director, beat: Exchange) -> Act:
     cluster = director.state(position)
     leader = cluster.nodes[node]
     must_wait = director.timeline.header.is_simulation and target not in confirmed_by(leader, leader.log.last_index)
-    if must_wait or cluster.is_cut(node, target):
+    if must_wait or loses_all(cluster.link(node, target)):
         return Act(picture, picture)
     flight = Flight("entry", node, target, tr_as("flight", "election!"), leader.current_term)
     return Act(picture, picture, (flight,))
