@@ -1477,8 +1477,16 @@ def test_a_lease_lasts_too_long_only_on_a_slow_clock(node: str, percent: int, ti
     assert (show.play.verdict.right, show.play.verdict.name) == (not mistake, mistake)
 
 
+def leader_and_deaf_node() -> Scene:
+    """Return the scene in which n1 leads term 4, and n3 hears no node."""
+    (lesson := at("partial-partitions", 3)).solve()
+    show = lesson.players[0].show
+    beat = [it.sentence for it in show.beats].index("n1 becomes the leader of term 4.")
+    return show.scene(beat, show.result_ms(beat))
+
+
 def test_a_link_that_is_broken_in_one_direction_has_a_head_at_its_receiver() -> None:
-    painting = Drawing(DARK).painting(last_scenes("partial-partitions", 3)[0].after)
+    painting = Drawing(DARK).painting(leader_and_deaf_node().after)
     (head,) = (it for it in painting.shapes() if it.key.startswith("head "))
 
     assert min(painting.y, key=lambda it: abs(painting.y[it] - head.points[3]) + 999 * (it not in head.key)) == "n3"
@@ -1583,10 +1591,7 @@ def test_a_small_terminal_keeps_the_label_of_a_leader(name: str, step: int, labe
 
 
 def test_the_cross_of_a_broken_link_is_not_beside_a_third_node() -> None:
-    (lesson := at("partial-partitions", 3)).solve()
-    lesson.finish()
-
-    lines = CellDrawing(80, 12, DARK).draw(lesson.players[0].scene()).lines()
+    lines = CellDrawing(80, 12, DARK).draw(leader_and_deaf_node()).lines()
 
     assert ["×" in it for it in lines if "n2 4" in it] == [False]
 

@@ -46,7 +46,7 @@ class Snapshots:
         if isinstance(message, m.InstallSnapshot) and runs(walk.cluster, target):
             name = str(event.node)
             text = tr("{node} sends {target} a snapshot.", node=name, target=target)
-            because = tr("The next entry for {target} is no longer in {node}'s log.")
+            because = tr("{node}'s snapshot has replaced entries that {target} hasn't confirmed.")
             draft = Draft(text, because.format(node=name, target=target))
             beat = SnapshotCopy("snap.send", *walk.now, node=name, index=message.last_index, target=target, draft=draft)
             walk.note_once_per_situation(beat, target)
