@@ -1164,11 +1164,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!is_new}If {node} has run before and nobody has removed it, its data is missing. Look for this data first. If you find it, correct `--data-dir` or the mount, and start {node}."
       risk: *empty-vote
       reason: "etcd logs this error only if it finds no WAL. If the data is lost, wait for a majority. Then remove {node}, and add it again."
-    - text: "{?cannot_commit}{?!is_second_voter}Check whether {node} or another node really uses {stored_url}. If so, write that node's name and this address in {node}'s `--initial-cluster`. Then start {node}."
-      reason: "If this is {node}'s own address, also put it into `--initial-advertise-peer-urls` and `--listen-peer-urls`.\nIf this address has a typing mistake, first start each other voter that is down. With a majority, `etcdctl member update` can correct the address. Rebuild the cluster only if you can't get a majority."
-    - text: "{?cannot_commit}{?is_second_voter}Check whether {node} or another node really uses {stored_url}. If so, write that node's name and this address in {node}'s `--initial-cluster`. Then start {node}."
+    - text: "{?cannot_commit}Check whether {node} or another node really uses {stored_url}. If so, write `NAME={stored_url}` in {node}'s `--initial-cluster`. NAME is the node with this address. Then start {node}."
       reason: "If this is {node}'s own address, also put it into `--initial-advertise-peer-urls` and `--listen-peer-urls`."
-    - text: "{?cannot_commit}{?is_second_voter}If {node} can't listen at {stored_url}, rebuild the cluster without {node}. The steps for a rebuild are under “Also found”. Do them now."
+    - text: "{?cannot_commit}{?!is_second_voter}If {stored_url} has a typing mistake, first start each other voter that is down. With a majority, `etcdctl member update` can correct the address. Rebuild the cluster only if you can't get a majority."
+    - text: "{?cannot_commit}{?is_second_voter}If no node can ever use {stored_url}, for example because of a typing mistake, rebuild the cluster without {node}. The steps for a rebuild are under “Also found”. Do them now."
       purpose: drop-new-voter
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
     - &copy-urls

@@ -51,7 +51,7 @@ advice:
       starts: [down]
       reason: "A restart of {node} doesn't help, because {node} is no longer a voter. If the data of {down} is lost for ever, stop all nodes, and copy their data to a safe place. Then rebuild the cluster from the voter with the newest data. This data can be newer than your backup."
     - text: "{?!back}If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
-    - text: "{?back}If you still need {node}, and nobody has added it again yet, add it now. Only then give it an empty data directory."
+    - text: "{?back}If somebody has already added {node} again, keep its data. Otherwise, if you still need {node}, add it with an empty data directory."
   repeated-transfers:
     - text: Find the script or the person that asks for these transfers. Make sure that these requests end.
     - text: "Before the next transfer, check that {peer} is running and has the leader's newest entries."
