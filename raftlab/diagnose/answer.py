@@ -18,7 +18,7 @@ from raftlab.diagnose.additions import (
 )
 from raftlab.diagnose.advice.commands import filled, with_placeholder_notes
 from raftlab.diagnose.advice.completion import completed
-from raftlab.diagnose.advice.jumps import with_jumps
+from raftlab.diagnose.advice.jumps import with_jumps, without_needless_ifs
 from raftlab.diagnose.advice.repeats import without_repeats
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.case_words import MOST_STEPS, joined_finding
@@ -161,6 +161,7 @@ def _with_findings(known: Evidence, findings: tuple[Finding, ...]) -> Diagnosis:
     ending = sentences(writes, ending) if writes_come_first else sentences(ending, writes)
     seems_over = is_over(known) and not (endangers_data or may_be_planned(findings))
     urls = ClientUrls(known.timeline.header.client_urls, known.members(), known.nodes_to_ask(main), findings)
+    findings = tuple(map(without_needless_ifs, findings))
     return Diagnosis(
         healthy=False,
         headline=main.headline,

@@ -98,6 +98,12 @@ class Change(NamedTuple):
         return _limit_bytes(self.new, default) > _limit_bytes(self.old, default)
 
     @property
+    def keeps_a_limit(self) -> bool:
+        """Return whether a size limit is only written in another way, such as the default value instead of no flag."""
+        default = _DEFAULT_BYTES.get(self.flag)
+        return bool(default and _limit_bytes(self.new, default) == _limit_bytes(self.old, default) < inf)
+
+    @property
     def is_membership(self) -> bool:
         """Return whether somebody adds, promotes or removes a node."""
         return self.sign.name == "voters"
@@ -132,7 +138,7 @@ def changes_before(history: ClusterHistory, start_us: int, end_us: int) -> list[
 
 def _chosen_settings(history: ClusterHistory, start_us: int, end_us: int) -> list[Change]:
     """Return the changed settings, except for `--pre-vote` next to a new version, which has its own default."""
-    found = list(_of_settings(history, start_us, end_us))
+    found = [it for it in _of_settings(history, start_us, end_us) if not it.keeps_a_limit]
     with_new_version = {it.node for it in found if it.flag == "etcd-version"}
     return [it for it in found if it.flag != "pre-vote" or it.node not in with_new_version]
 

@@ -80,7 +80,7 @@ def outcome_of(case: Case, system: System) -> CaseOutcome:
     start, nodes = starts[-1] if starts else None, tuple(sorted({it.node for it in starts}))
     if _is_removed_later(case):
         return CaseOutcome(State.REMOVED, start, nodes)
-    if case.is_back or start:
+    if case.is_back or (start and not _connection_after_refusals(case)):
         return CaseOutcome(State.PERHAPS_REPAIRED, start, nodes)
     if connection := _connection_just_before_the_end(case):
         return CaseOutcome(State.RECONNECTED, connection, (connection.node,))

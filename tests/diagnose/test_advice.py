@@ -314,7 +314,7 @@ def test_the_last_good_node_is_used_even_if_it_is_down(tmp_path: Path) -> None:
     story = "healthy; 5 b stops; 8 a stops; 9 c stops"
     text = advice_after(tmp_path / "logs", story, a=f"20.000000 {WRONG_CHECKSUM}", b=f"15.000000 {WRONG_CHECKSUM}")
 
-    assert "bring each node's database up to date" in text
+    assert "Bring each node's database up to date" in text
     assert "The cluster needs a majority" not in text
 
 
@@ -540,7 +540,7 @@ def test_alternatives_share_one_number(name: str, numbers: str) -> None:
     [
         ("copyrun-34", "Risk: n2 is down at the end of these files. So this step stops all writes"),
         ("copyrun-34", "Probably the process at n3's address confirmed them with n2's ID."),
-        ("twodamaged-34", "on the machines of e2 and e3, and look for disk errors."),
+        ("twodamaged-34", "on the machines of e2 and e3. If it shows disk errors"),
         ("twodamaged-34", "snapshot restore DB --name NAME"),
         ("torn-35", "etcdctl member add n2 --peer-urls="),
         ("oneway-35", "Run this command on the machine of n1."),

@@ -45,7 +45,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "only-the-follower-of-a-copy", "voter-added-long-before", "alarm-returns", "alarm-removed-too-early",
 "promoted-then-two-stop" (without the files of n3 and n4), "address-changed-back",
 "learner-starts-as-new", "removed-while-another-is-down", "upgrade-then-silent-node" (only the file of n1),
-"new-address-then-all-killed-34",
+"new-address-then-all-killed-34", "renewed-after-restarts", "wrong-cluster-across-a-gap", "alarm-and-same-quota",
 "all-quotas-lowered", "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
@@ -109,6 +109,12 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("second-node-starts-as-new/n1*", "but it never joined. Check whether", "first: Compare the data"),
         ("../late-repairs/second-voter-typo", "Do them now", "First follow"),
         ("new-address-then-all-killed-34", "All 3 nodes crashed", "n3 was already down"),
+        ("new-address-then-all-killed-34", "but other nodes looked for it at", "n2 has a connection with n3"),
+        ("renewed-after-restarts", "connections to n1, n2 and n3 work again", "first: Find each expired"),
+        ("wrong-cluster-across-a-gap", "The trouble seems to be over", "at least 2 times"),
+        ("wrong-cluster-across-a-gap", "Keep each old data directory", "The restored data can lack"),
+        ("alarm-and-same-quota", "first: Save a snapshot", "If you have already raised"),
+        ("two-damaged-wals", "use another disk for the copy", "If you rebuild the cluster"),
         ("full-and-one-down", "5. If n3 is still down, start it", "5. Shrink"),
         ("copy-of-the-leader", "can't tell whether n2 still has a majority", "with a majority"),
         ("last-containers-two-wiped", "n2 and n3 started without their data and formed a", "whether the cluster is"),
@@ -620,3 +626,16 @@ def test_the_advice_undoes_each_lowered_quota_even_if_the_old_values_differ(tmp_
         (tmp_path / file.stem).write_bytes(gzip.decompress(file.read_bytes()).replace(b"2147483648", old))
 
     assert "undo it on n1, n2 and n3" in as_text(diagnosed(tmp_path), 900)
+
+
+def test_a_flag_that_only_writes_out_the_default_quota_is_no_change(tmp_path: Path) -> None:
+    for file in (OUTAGES.parent / "during-repairs" / "all-quotas-lowered").iterdir():
+        text = gzip.decompress(file.read_bytes()).decode()
+        text = re.sub(
+            r'("quota-(?:size|backend)-bytes":)(\d+)',
+            lambda it: it[1] + ("0" if it[2] == "2147483648" else "2147483648"),
+            text,
+        )
+        (tmp_path / file.stem).write_text(text)
+
+    assert "lower limit" not in as_text(diagnosed(tmp_path), 900)

@@ -36,7 +36,7 @@ def test_the_cause_and_its_repair_come_first(name: str, kinds: list[str], first_
         ("removal", "can be newer than your backup", "for ever, restore a backup"),
         ("removal-restart", "Somebody removed n3", "already undone"),
         ("removal-restart", "This changed `--strict-reconfig-check`", "undo the change"),
-        ("removal-restart", "So it was probably not running before", "n1 starts without"),
+        ("removal-restart", "Somebody removed n3 while n2 was down", "Also found: n1 and n2 were down"),
         ("two-urls", "n2 probably still has a majority", "no proof"),
         ("two-urls", "don't restart a running node", "often keeps working"),
         ("two-urls-restart", "can't vote for each other", "often keeps working"),

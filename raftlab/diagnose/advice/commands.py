@@ -79,6 +79,8 @@ def filled(advice: Action, values: dict[str, Any]) -> Action:
         starts=_nodes_in(values, advice.starts),
         stops=_nodes_in(values, advice.stops),
         needs_nothing=advice.needs_nothing,
+        begins_certain_rebuild=advice.begins_certain_rebuild,
+        if_certain=fill(advice.if_certain, values),
         mentions=shown_values(advice.text, values),
         placeholder_notes=tuple(fill(it, values) for it in _placeholder_notes(advice.command, words)),
     )

@@ -1,4 +1,4 @@
-"""Say where the user goes on after a step that makes the next steps needless."""
+"""Say which steps the user must do: add jumps over needless steps, and remove needless conditions."""
 
 from __future__ import annotations
 
@@ -7,6 +7,14 @@ from msgspec.structs import replace
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.rendering import numbered
 from raftlab.language import sentences, tr
+
+
+def without_needless_ifs(finding: Finding) -> Finding:
+    """If the user must rebuild the cluster, remove the conditions from the steps of this rebuild."""
+    actions = finding.do_first
+    first = next((at for at, it in enumerate(actions) if it.begins_certain_rebuild), len(actions))
+    plain = (replace(it, text=it.if_certain or it.text) for it in actions[first:])
+    return replace(finding, do_first=(*actions[:first], *plain))
 
 
 def with_jumps(finding: Finding) -> Finding:

@@ -70,16 +70,18 @@ def _groups(kind: Kind, signs: Iterable[tuple[str, Sign]], history: ClusterHisto
             key = node, history.last("new-leader", node, end_us=sign.at_us)
         if kind.each == "restart":
             key = node, history.last("started", node, end_us=sign.at_us)
-        if key not in current or _is_new_trouble(history, current[key][-1], sign):
+        if key not in current or _is_new_trouble(history, node, current[key][-1], sign):
             current[key] = []
             groups.append((node, current[key]))
         current[key].append(sign)
     return groups
 
 
-def _is_new_trouble(history: ClusterHistory, last: Sign, sign: Sign) -> bool:
-    """Return whether a long gap separates two signs. A NOSPACE alarm lasts through a gap, until somebody removes it."""
+def _is_new_trouble(history: ClusterHistory, node: str, last: Sign, sign: Sign) -> bool:
+    """Return whether a long gap separates two signs. A NOSPACE alarm and a wrong cluster ID last until their repair."""
     if sign.name == "no-space" and not history.first("alarm-removed", start_us=last.at_us, end_us=sign.at_us):
+        return False
+    if sign.name == "other-cluster" and not history.about("connected", node, last.at_us, sign.at_us):
         return False
     return sign.start_us > last.end_us + SAME_TROUBLE
 

@@ -39,6 +39,10 @@ def without_effects(found: list[Case]) -> list[Case]:
     found = [it for it in found if not (_is_only_silent(it) and _answers_soon(it, answers))]
     found = [it for it in found if not (_ends_for_a_restore(it) or _sends_to_a_blocked_node(it))]
     found = _merge_later_outages(found)
+    removals = [it for it in found if it.kind == "needed-voter-removed" and it.is_back]
+    found = [
+        it for it in found if it.stops.still_down or not any(_majority_was_already_lost(it, one) for one in removals)
+    ]
     # This filter comes last, because a dropped case must not add its effect to a pause or a slow disk.
     stalls = [it for it in found if it.kind in (*kinds_with("pause"), "slow-disk")]
     kept = []

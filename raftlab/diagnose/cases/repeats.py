@@ -146,7 +146,7 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
         return False
     if case.kind == "stopped" and stops_once:  # This restart can be the start of the main trouble.
         return main.first.name != "down" and case.start_us <= main.first.at_us <= case.end_us + _TROUBLE_AFTER_A_START
-    return is_included and abs(case.start_us - main.start_us) < SAME_TROUBLE
+    return is_included and main.start_us - SAME_TROUBLE < case.start_us < max(main.start_us + SAME_TROUBLE, main.end_us)
 
 
 def _leader_misses_only(main: Case, case: Case) -> bool:

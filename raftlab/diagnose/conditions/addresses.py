@@ -187,7 +187,8 @@ def find_proof_that_it_runs(case: Case) -> bool:
     if after := history.first("line", node, at_us + MOMENT):
         starts = history.first("started", node, at_us, after.at_us + SLACK)  # A removed node has no "down" period.
         was_down = starts or history.period("down", node, after.at_us, after.at_us - at_us)
-        return not was_down and case.mark("still_logs", after)
+        if not was_down:
+            return case.mark("still_logs", after)
     return case.mark("connected", _open_connection(case))
 
 
@@ -195,7 +196,7 @@ def _open_connection(case: Case) -> Sign | None:
     """Return a connection from the node's recent restart that is still open, to the node that reports the error."""
     history, first = case.history, case.marks["first"]
     start = history.last("started", case.node, first.at_us - _SINCE_THE_RESTART, first.at_us)
-    if not (start and start.term) or history.first("down", case.node, start.at_us + 1):
+    if not (start and start.term) or history.first("down", case.node, start.at_us + 1, first.at_us + REPORT_DELAY):
         return None
     if history.about("connection-broke", case.node, start.at_us, by=first.node):
         return None

@@ -81,7 +81,8 @@ def _loss_after(history: ClusterHistory, contact: Sign, end_us: int) -> Sign | N
 def peer_is_down(history: ClusterHistory, sign: Sign) -> bool:
     """Return whether a connection fails because its other end doesn't run, and not because of the network."""
     later = history.first("down", sign.peer, sign.at_us)
-    if later and later.unseen and not history.first("line", sign.peer, sign.at_us, later.at_us - MOMENT):
+    can_be_down = later and later.unseen and not history.first("line", sign.peer, sign.at_us, later.at_us - MOMENT)
+    if can_be_down and not _has_moved(history, sign):
         return True
     return history.period("down", sign.peer, sign.at_us + MOMENT, REPORT_DELAY) is not None
 

@@ -111,6 +111,8 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
         stops: The text tells the user to stop or restart these nodes, one at a time.
         needs_nothing: The text says that there is nothing to do.
         is_last_resort: The action belongs to a rebuild that is needed only if the earlier steps fail.
+        begins_certain_rebuild: The action begins a rebuild that has no alternative.
+        if_certain: After such an action, this text replaces `text`. It has no "If you rebuild".
         mentions: These values, such as the names of nodes, were filled into the text.
         placeholder_notes: These sentences explain the placeholders in `command`. They move into `reason` at the end.
     """
@@ -128,6 +130,8 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     stops: tuple[str, ...] = ()
     needs_nothing: bool = False
     is_last_resort: bool = False
+    begins_certain_rebuild: bool = False
+    if_certain: str = ""
     mentions: frozenset[str] = frozenset()
     placeholder_notes: tuple[str, ...] = ()
 

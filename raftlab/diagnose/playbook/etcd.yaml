@@ -321,9 +321,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   # In the second case, `--force-new-cluster` gives the added nodes different data. So we restore the database instead.
   rebuild:
     - text: "If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
+      if_certain: "On {with_bad_database}, move `member/snap` to another place."
       wipes: true
       reason: "At the next start, etcd makes a new database if the WAL still has all entries. This database lacks the keys of any earlier restore."
     - text: "If you rebuild the cluster, bring each node's database up to date. For this, start one node at a time, and stop it after 10 s."
+      if_certain: "Bring each node's database up to date. For this, start one node at a time, and stop it after 10 s."
       wipes: true
       reason: |-
         Use the node's old data and usual flags. Don't force a new cluster. If a damaged node stops at once, go on with the next node.
@@ -342,6 +344,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Do this only once for each node.
     - &restore-chosen
       - text: "If you have chosen a file, restore each node from it (DB in the command). For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage. Then start each restored node with `--data-dir NEW_DIR`."
+        if_certain: "Restore each node from the file that you have chosen (DB in the command). For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage. Then start each restored node with `--data-dir NEW_DIR`."
         wipes: true
         purpose: new-cluster
         command: |-
@@ -392,12 +395,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: Start the added node with a new, empty directory, and with the settings that this command prints. Wait until the node runs before you add the next one.
       - &same-hashes
         text: If you have restored or added nodes, check that all nodes have the same hash. Also read your oldest and your newest keys. Then start the clients.
+        if_certain: Check that all nodes have the same hash. Also read your oldest and your newest keys. Then start the clients.
         purpose: compare-hashes
         command: etcdctl endpoint hashkv --cluster
         reason: The output must have a line for each node. If the hashes stay different, keep all data. Stop the nodes, and find the best database with `raftlab etcd databases`. Then restore each node from it (see `raftlab guide real-etcd`).
       - &watchers
         purpose: restart-watchers
         text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
+        if_certain: Restart all programs that watch keys, such as kube-apiserver.
         reason: After a restore, the revision can be lower than before. Then these programs can miss changes.
   empty-majority:
     - &keep-stopped
@@ -448,6 +453,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         purpose: prepare-restore
         command: cp -a DATA_DIR BACKUP_DIR
       text: "Raft can't merge the versions of the data, so rebuild the cluster. First stop all nodes and clients, and copy each node's data directory. If a node's `--data-dir` or disk has changed, also copy its earlier directory. That directory can have the newest database."
+      begins_certain_rebuild: true
     - *restore
   rolled-back: *lost-commits
   kept-database:
@@ -524,6 +530,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: &start-again "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed.\nWhen both commands have worked, move {node}'s data directory to another place, if it exists. Start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
       - <<: *before-rebuild
         text: "{?can_need_rebuild}Rebuild the cluster: without {too_damaged}, too few voters can start. First stop all nodes and clients, and copy each node's data directory."
+        begins_certain_rebuild: true
+        reason: "Also copy the data of damaged or removed nodes. They can have the newest keys.\nRun `journalctl -k` on the <too_damaged:machine|machines> of {too_damaged}. If it shows disk errors, use another disk for the copy and for the restore."
       - <<: *before-rebuild
         text: "{?can_need_rebuild}{?!too_damaged}If half or more of the voters can't start with their data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       - text: "{?enough}{?!is_needed}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
@@ -603,7 +611,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         text: "{?is_damaged_alone}If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver."
     - text: "{?!wal}After the repair, check that your newest keys exist. Also check the oldest keys that no client has changed."
       reason: A node that has lost its database can run again, and still lack old keys. This can happen if the cluster was once restored from a snapshot.
-    - text: "Run `journalctl -k` on the <together:machine|machines> of {together}, and look for disk errors."
+    - text: "{?!has_certain_rebuild}Run `journalctl -k` on the <together:machine|machines> of {together}, and look for disk errors."
       reason: "{?behind}Find out whether a person or a cleanup job deleted or replaced `member/snap/db`. Otherwise this can happen again."
   spare-file-gone:
     - text: "{?!back}Check that {node} still has its `.wal` files. If they are there, start {node} with its old data."
@@ -731,7 +739,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: |-
         etcdctl endpoint status --cluster -w table
         etcdctl alarm disarm
-    - {text: "{?!back}{?!defragmented}{?start_in_alarm}If you have already raised each node's limit far above the size of its database, only remove the alarm. Then skip the next steps.", command: etcdctl alarm disarm}
+    - {text: "{?!back}{?!defragmented}{?limit_can_be_higher}If you have already raised each node's limit far above the size of its database, only remove the alarm. Then skip the next steps.", command: etcdctl alarm disarm}
     - {text: "{?!back}Save a snapshot as a backup. The next steps free space in the database.", purpose: save-snapshot, command: etcdctl snapshot save FILE, reason: *new-file}
     - text: "{?!back}If you have keys that you don't need, delete them with `etcdctl del`. Then look up the current revision."
       command: etcdctl endpoint status -w json

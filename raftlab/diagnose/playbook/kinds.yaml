@@ -1207,7 +1207,7 @@ not-listening:
     - "By {corrected.time}, somebody had corrected the stored address."
     - "{?connects_itself}{others} could not connect to {node}, but {node} opened a connection itself. Such a node can often still get entries. But if it falls behind, it can't get a snapshot."
     - "{others} could not connect to {node}."
-  steps: {first: *no-connection, listens: "{node} starts with the listen address {new_address}.", corrected: "The cluster stores the new address of {node}.", still_logs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
+  steps: {first: *no-connection, listens: "{node} starts with the listen address {new_address}.", corrected: "The cluster stores the new address of {node}.", still_logs: "{node} writes to its log file, so it is running.", connected: ["{?new_address}{node} opens a connection to {connected}, so {node} is running.", "{connected} has a connection with {node}, so {node} is running."], stop: *stops}
 crashed:
   only_restart: back
   sign: down

@@ -128,6 +128,11 @@ class DataFacts:
         return [] if is_majority({*self._voters} - damaged, self._voters) else sorted(damaged & {*self._voters})
 
     @property
+    def has_certain_rebuild(self) -> bool:
+        """The advice rebuilds the cluster without the nodes in `too_damaged`, and checks their disks first."""
+        return self.can_need_rebuild and bool(self.too_damaged)
+
+    @property
     def rebuild_is_certain(self) -> bool:
         """Too few voters have good data, so the advice has a rebuild. This begins with a copy of each directory."""
         is_lost = self.too_damaged or (self._case.logged.database and not self.can_recover)

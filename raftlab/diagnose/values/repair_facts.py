@@ -307,6 +307,16 @@ class RepairFacts:
         node, history = self.low_limit, self._history
         return bool(node) and node not in history.gone() and has_lowest_quota(history, node, history.end_us)
 
+    @property
+    def limit_can_be_higher(self) -> bool:
+        """A node restarts during the alarm, and the files don't show that it keeps its quota."""
+        if not (start := self._case.marks.get("start_in_alarm")):
+            return False
+        # Since 3.5, etcd logs its quota at each start. The trace has this setting only if its values differ.
+        has_earlier_start = self._history.first("started", start.node, end_us=min(self._case.start_us, start.at_us - 1))
+        is_logged = has_earlier_start and self._known.is_etcd_before(5) is False
+        return not is_logged or bool(self._history.settings("quota-backend-bytes"))
+
     # Other nodes at the end
 
     @property
