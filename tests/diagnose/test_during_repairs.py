@@ -138,7 +138,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("shutdown-of-both", "Before the shutdown, the nodes are in 2 separate clusters", "seems to lead"),
         ("expired-then-new-ca", "first: Check the certificate", "undo the changes"),
         ("full-disk-many-starts", "After a restart at 13:41:28", "After a restart at 13:41:08"),
-        ("last-container-with-alarm", "This can have begun earlier", "lost its role as the leader"),
+        ("last-container-with-alarm", "Perhaps this began earlier", "lost its role as the leader"),
         ("last-containers-in-one-file", "n3 could not start", "no log lines from n3"),
         ("alone-then-adds-a-voter", "and n3 seems to have no leader", "n3 seems to lead"),
         ("learner-restored-alone", "2 separate clusters", "promote"),

@@ -146,3 +146,12 @@ def test_a_refusal_shows_a_stop_only_at_the_port_where_the_node_listens(
     write_logs(f"0 b listens 10.0.0.2:1; healthy; {restart}; {refusal}", tmp_path / "logs")
 
     assert bool(history_of(open_traces([str(tmp_path / "logs")]).timeline).final_stop("b")) == is_down
+
+
+@pytest.mark.parametrize(("host", "is_down"), [("127.0.0.1", True), ("10.0.0.2", False)])
+def test_a_node_that_listens_at_localhost_answers_only_there(host: str, is_down: bool, tmp_path: Path) -> None:
+    restart = "10 b stops; 11 b boots; 11 b listens localhost:1; 11 b starts 2; 11.5 b follows a 2"
+    refusal = f"20 c stops; 21 c starts 2; 26 c is-refused-at b {host}:1"
+    write_logs(f"0 b listens {host}:1; healthy; {restart}; {refusal}", tmp_path / "logs")
+
+    assert bool(history_of(open_traces([str(tmp_path / "logs")]).timeline).final_stop("b")) == is_down

@@ -267,6 +267,7 @@ def _has_moved(history: ClusterHistory, refusal: Sign) -> bool:
     settings = history.settings("listen-peer-urls", refusal.peer, refusal.at_us)
     with_this_port = [it for it in settings if port in re.findall(r":(\d+)", it.logged.value)]
     # A listen address can stand for all hosts. Then only its port counts.
-    reachable = rf"\b(0\.0\.0\.0|localhost|{re.escape(host)}):|::"
+    own_host = r"localhost|127\.0\.0\.1" if host == "127.0.0.1" else re.escape(host)
+    reachable = rf"\b(0\.0\.0\.0|{own_host}):|::"
     with_this_host = [it for it in with_this_port if re.search(reachable, it.logged.value)]
     return bool(with_this_port) and settings[-1] not in (with_this_host or with_this_port)
