@@ -19,6 +19,7 @@ from raftlab.session.debug.loaded_run import LoadedRun
 from raftlab.session.debug.scans import DebugScans
 from raftlab.session.debug.view import words_of_event
 from raftlab.session.debug.workbench import Workbench
+from raftlab.trace import Timeline
 from tests.cli.test_contract import raftlab
 from tests.diagnose.test_outages import OUTAGES, recorded
 from tests.diagnose.test_short_outages import write_logs
@@ -82,6 +83,34 @@ def test_a_starting_node_with_a_leader_only_reads_the_old_lists_of_voters(name: 
     used = [it for it in said if it.startswith(f"{node} now uses")]
     assert used
     assert all("voters n1, n2, n3" in it for it in used)
+
+
+def used_voters(timeline: Timeline, node: str) -> list[str]:
+    """Return each list of voters that the debugger calls the node's current list."""
+    said = (words_of_event(timeline, it, ()) for it in timeline.postings("ConfigChanged"))
+    return [it.rstrip(".").split(": ")[1].partition(" ")[2] for it in said if f"{node} now uses" in it]
+
+
+def test_a_node_that_waits_long_for_its_leader_only_reads_an_old_removal() -> None:
+    files = sorted((OUTAGES.parent / "during-repairs" / "forced-in-a-pair").glob("*.log*"))
+
+    assert used_voters(recorded(*files).timeline, "n2+") == ["n1, n2+"]
+
+
+@pytest.mark.parametrize(
+    ("before", "later", "used"),
+    [
+        ("", "10.4 a voters 10 11; 10.5 a voters 10", ["a"]),
+        ("", "10.4 a voters 10 11; 12.2 a voters 10", ["a"]),
+        ("", "10.4 a voters 10 11; 12.4 a voters 10", ["a, b", "a"]),  # After 2 s, a change can be new.
+        ("9 a forces; ", "10.4 a voters 10 11; 10.5 a voters 10", ["a, b, c", "a, b", "a"]),  # These removals are new.
+    ],
+)
+def test_a_restarted_node_only_reads_old_removals(before: str, later: str, used: list[str], tmp_path: Path) -> None:
+    start = "10 a starts 2; 10.1 a voters; 10.2 a follows b 2; 10.3 a voters 10; 10.3 a voters 10 11 12"
+    write_logs(f"1 b leads 2; 1 c follows b 2; {before}{start}; {later}", tmp_path / "logs")
+
+    assert used_voters(open_traces([str(tmp_path / "logs")]).timeline, "a") == used
 
 
 def test_a_learner_has_a_label_until_it_becomes_a_voter() -> None:

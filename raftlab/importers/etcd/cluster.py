@@ -63,8 +63,6 @@ class Member(KnownNode):
     introduced: bool = False  # The trace has the node's first event.
     up: bool = False
     booting: bool = False  # The process has started, but has had no leader and has started no election yet.
-    unread_nodes: frozenset[str] = frozenset()  # The starting node has not yet read the entries that add these nodes.
-    reads_until_us: int = 0  # After this time, the node no longer counts as starting, even with `unread_nodes`.
     removed: bool = False
     is_lost: bool = False  # Another node's connection to this node has broken, and no new one has followed.
     signal: int | None = None  # the position of the event about the signal that stops the process
@@ -152,6 +150,7 @@ class Builder:
         self.first_leaders: dict[Fact, int] = {}  # See `roles.first_leaders`.
         self.failed_starts: set[Fact] = set()  # See `processes.failed_starts`.
         self.blocked_starts: dict[Fact, bool] = {}  # See `processes.blocked_starts`.
+        self.old_configs: set[Fact] = set()  # See `replication.old_configs`.
         self.knows_commits = False
         self.observer: Observer | None = None
 

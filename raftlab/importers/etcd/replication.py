@@ -7,19 +7,22 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
+from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.model import UNKNOWN, Config
 from raftlab.importers.etcd.cluster import NO_STATE, REPEATS
 from raftlab.importers.etcd.line_values import AppendRefusal, RefusalArrival, SentSnapshot
 from raftlab.language import stored
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from raftlab.importers.etcd.cluster import Builder, Member
     from raftlab.importers.fact import Fact
 
 _PROGRESS: Final = re.compile(r"(?:State|ProgressState)(\w+) match=(\d+) next=(\d+)", re.ASCII)
 _OLD_PROGRESS: Final = re.compile(r"next = (\d+), match = (\d+), state = (?:ProgressState)?(\w+)", re.ASCII)
 _LONGEST_START_US: Final = 2_000_000
-"""We assume that a node reads its old configurations in this time. After that, a change can be new."""
+"""We assume that a node needs at most this time to read its old configurations. After that, a change can be new."""
 _NODE_LIST: Final = re.compile(r"(voters|learners)=\(([\d ]*)\)(?:&&\(([\d ]*)\))?", re.ASCII)
 
 
@@ -98,25 +101,35 @@ def config(builder: Builder, member: Member, fact: Fact) -> str | None:
     )
     if changed == member["config"]:
         return REPEATS
-    _note_unread_nodes(builder, member, changed, fact.at_us)
-    member.use_config(changed, cause=member.cause_of(fact), starting=member.booting or bool(member.unread_nodes))
+    member.use_config(changed, cause=member.cause_of(fact), starting=member.booting or fact in builder.old_configs)
     for name in [each for each in member.progress if each not in changed.members()]:
         member.emit(e.PeerForgotten, peer=name)
         del member.progress[name]
     return None
 
 
-def _note_unread_nodes(builder: Builder, member: Member, changed: Config, now_us: int) -> None:
-    """Update `member.unread_nodes`. A starting node logs an empty configuration, and then each old one.
+def old_configs(streams: Sequence[Sequence[Fact]]) -> set[Fact]:
+    """Return the lines in which a starting node reads a configuration, and soon afterwards reads a newer one.
 
-    It can find its leader before the last of these lines. So `member.booting` ends too early.
+    The node can find its leader before the last of these lines. So `member.booting` ends too early.
     """
-    if not changed.members():
-        known = (it["config"] for it in builder.members.values() if it["config"] is not UNKNOWN)
-        member.unread_nodes = frozenset(name for it in known for name in it.members())
-        member.reads_until_us = now_us + _LONGEST_START_US
-    is_starting = now_us <= member.reads_until_us
-    member.unread_nodes = member.unread_nodes.difference(changed.members()) if is_starting else frozenset()
+    found: set[Fact] = set()
+    for facts in streams:
+        starts: list[tuple[bool, list[Fact]]] = []  # whether a start is forced, and its lines with voters
+        is_forced = False
+        for fact in facts:
+            is_forced |= fact.form == "note" and fact.text == FORCED_START
+            if fact.form == "new_raft":
+                starts.append((is_forced, []))
+                is_forced = False
+            elif fact.form == "config" and starts and "voters=()" not in fact.args[0]:
+                starts[-1][1].append(fact)
+        for is_forced, lines in starts:
+            read = [it for it in lines if it.at_us - lines[0].at_us <= _LONGEST_START_US]
+            while is_forced and read[1:] and len(read[-1].args[0]) < len(read[-2].args[0]):
+                read.pop()  # `--force-new-cluster` removes the other nodes now, so these shorter lists are new.
+            found.update(read[:-1])
+    return found
 
 
 def _names(builder: Builder, member: Member, numbers: str) -> tuple[str, ...]:

@@ -97,6 +97,7 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     builder.first_leaders = roles.first_leaders(ordered)
     builder.failed_starts = processes.failed_starts(ordered)
     builder.blocked_starts = processes.blocked_starts(ordered, builder.failed_starts)
+    builder.old_configs = replication.old_configs(ordered)
     add_observer(builder, ordered)
     has_clock = any(stream.clock is not None and stream.facts for stream in streams)
     for wal in wals:
