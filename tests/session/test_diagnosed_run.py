@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 from msgspec.structs import replace
 
+from raftlab.core.model import UP
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.bars import draw_bars
@@ -20,6 +21,7 @@ from raftlab.session.debug.scans import DebugScans
 from raftlab.session.debug.view import words_of_event
 from raftlab.session.debug.workbench import Workbench
 from raftlab.trace import Timeline
+from raftlab.web.pages.debug.log_lines import quoted
 from tests.cli.test_contract import raftlab
 from tests.diagnose.test_outages import OUTAGES, recorded
 from tests.diagnose.test_short_outages import write_logs
@@ -133,3 +135,13 @@ def test_the_bars_of_two_candidates_name_their_nodes() -> None:
 
     labels = ["n3: 1 of 5 votes", "n4: 1 of 5 votes"]
     assert [(it in terminal, it in site) for it in labels] == [(True, True)] * 2
+
+
+def test_the_error_of_a_second_process_does_not_say_that_the_node_stops() -> None:
+    run = loaded("../during-repairs/second-start-and-crash")
+
+    view = next(it for it in map(run.view_at, run.timeline.postings("SourceNoted")) if "bind: " in it.sentence)
+
+    assert view.cluster.nodes["n2"].status is UP
+    assert view.sentence.startswith("A process of n2 stops with an error: ")
+    assert quoted(view, view.position).title == "A process of n2 stops with an error."

@@ -7,7 +7,7 @@ from raftlab.view.describe.observed import _noted
 def test_an_error_that_stops_a_node_shows_no_level() -> None:
     event = SourceNoted(1, "n1", None, None, "fatal: failed to verify flags")
 
-    assert _noted(event) == "n1 stops with an error: failed to verify flags"
+    assert _noted(event) == "A process of n1 stops with an error: failed to verify flags"
 
 
 def test_a_node_that_logs_a_new_address_does_not_seem_to_have_changed_it() -> None:

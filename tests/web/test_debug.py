@@ -1369,7 +1369,7 @@ def test_a_search_skips_a_hidden_note_that_has_the_same_line():
     reader.use("Find a text or a time", "enter", "panic")
     reader.wait()
 
-    assert texts(reader, "sentence") == ["n2 stops with an error."]
+    assert texts(reader, "sentence") == ["A process of n2 stops with an error."]
 
 
 def test_the_page_explains_a_short_id_and_the_number_of_votes():

@@ -78,9 +78,9 @@ def _noted(event: e.SourceNoted) -> str:
     This could be better: a note has no field for its kind, so we recognise the common notes by the importer's words.
     """
     if event.node and event.text.startswith("fatal: "):  # The log line itself can have another level.
-        return tr(
-            "{node} stops with an error: {quotation}", node=event.node, quotation=event.text.removeprefix("fatal: ")
-        )
+        # A second process can fail to start while the node's first process keeps running.
+        text = tr("A process of {node} stops with an error: {quotation}")
+        return text.format(node=event.node, quotation=event.text.removeprefix("fatal: "))
     if event.text == f"lost leader {event.node}":  # not translated
         return tr("{node} notes that it is no longer the leader", node=event.node)
     if event.node and event.text.startswith("received signal; shutting down"):  # not translated

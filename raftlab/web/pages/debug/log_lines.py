@@ -33,7 +33,7 @@ _PLAIN_ERROR: Final = re.compile(r" [A-Z] \| (.*?) (error: )(.*)")
 _LEVELS: Final = {
     "warning": tr("{node} logs a warning."),
     "error": tr("{node} logs an error."),
-    "fatal": tr("{node} stops with an error."),
+    "fatal": tr("A process of {node} stops with an error."),
 }
 _MESSAGE_NOTES: Final = {
     "MsgVote": tr("A candidate asks for a vote with `MsgVote`. The answer is `MsgVoteResp`."),
