@@ -145,3 +145,13 @@ def test_the_error_of_a_second_process_does_not_say_that_the_node_stops() -> Non
     assert view.cluster.nodes["n2"].status is UP
     assert view.sentence.startswith("A process of n2 stops with an error: ")
     assert quoted(view, view.position).title == "A process of n2 stops with an error."
+
+
+def test_an_old_configuration_does_not_make_a_voter_a_learner(tmp_path: Path) -> None:
+    write_logs("1 a leads 2; 2 abd has-learner 13; 3 b voters 10 11 12 13", tmp_path / "logs")
+    run = DiagnosedRun.of(open_traces([str(tmp_path / "logs")]))
+    shown = LoadedRun(run, DebugScans(Workbench(run.timeline)))
+
+    rows = [shown.scene_of(shown.view_at(it)).after.rows for it in run.timeline.postings("ConfigChanged")[-2:]]
+
+    assert [row.label for it in rows for row in it if row.name == "d"] == ["learner", ""]

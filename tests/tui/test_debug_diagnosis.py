@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
 from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.model import CRASHED, UP
@@ -62,6 +64,19 @@ async def test_a_long_first_advice_leaves_room_for_the_steps() -> None:
     opened = open_traces([str(OUTAGES / "cid-35")])
     async with showing(lambda: debugger(opened.timeline, opened), (140, 42)) as (app, _):
         assert "2  07:23:45" in words_in(app, "#detail")
+
+
+@pytest.mark.parametrize("count", [1, 2])
+def test_a_line_separates_the_steps_from_later_advice(count: int) -> None:
+    timeline = open_traces([str(path) for path in ETCD]).timeline
+    found = diagnose(timeline)
+    main = replace(found.findings[0], do_first=(Action("Look."), Action("Repair."))[:count])
+    view = SimpleNamespace(timeline=timeline, position=0, event=None, diagnosis=replace(found, findings=(main,)))
+
+    lines = ["".join(it.text for it in line) for line in details.diagnosis(view)]
+
+    after = [later for line, later in pairwise([*lines, ""]) if line == "Then do this:"]
+    assert after == ["2. Repair."] * (count - 1)
 
 
 def test_only_a_later_broken_rule_points_to_the_first_one(tmp_path: Path) -> None:
