@@ -78,7 +78,7 @@ _EXAMPLES = examples(
     type=Number(1, 1024),
     default=8,
     show_default=True,
-    help=tr("With --endpoints: the number of CPUs per node."),
+    help=tr("With --endpoints: how many CPUs each node has. raftlab uses this number for its prediction."),
 )
 @click.option("--yes", is_flag=True, help=tr("With --endpoints: start the measurement without asking you to confirm."))
 @format_option

@@ -113,8 +113,9 @@ def print_missing_keys(other: Path, now: Path) -> None:
     FILE is a backup, a node's `member/snap/db`, or a node's data directory. Keep the clients stopped from the snapshot
     until you have run the commands. Otherwise a command can overwrite a new value.
 
-    raftlab leaves out the values that the cluster has had before. If a command can overwrite a value, or if its key had
-    a lease, raftlab prints it as a comment. The list can include keys that clients have deleted, so read it first.
+    raftlab leaves out the values that the cluster has had before. Some commands begin with `#`, so they don't run.
+    Such a command would change a key that the snapshot has, or add a key that had a lease. The list can include keys
+    that clients have deleted, so read it first.
     """
     cluster, file = read_keys(database_in(now)), database_in(other)
     changes = read_changes(file, unknown_changes(cluster, read_keys(file)))

@@ -76,8 +76,8 @@ class SeedResult(Struct, frozen=True):
 def command(
     runs: int, jobs: int, dask: str | None, seed: int, off: tuple[str, ...], shrink: bool, save: str | None, form: str
 ) -> None:
-    """Run random clusters with random faults. If a guarantee of Raft breaks or a cluster stops working, print the
-    seed of that run.
+    """Run random clusters with random faults. If a guarantee of Raft breaks or a cluster stops working, raftlab
+    prints the seed of that run.
 
     raftlab then looks for a shorter scenario with the same failure.
     """

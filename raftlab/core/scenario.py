@@ -145,7 +145,8 @@ class Scenario(Struct, frozen=True):
         if missing:
             raise ScenarioError(
                 tr(
-                    "scenario {name!r} needs {missing}, but this setting gives it only {nodes}. Remove the setting",
+                    "scenario {name!r} needs {missing}, but with this setting the cluster has only {nodes}. "
+                    "Remove the setting",
                     name=self.name,
                     missing=", ".join(missing),
                     nodes=", ".join(nodes),

@@ -52,7 +52,10 @@ def test_a_scenario_runs_with_another_number_of_nodes_if_all_that_it_names_are_t
     assert len(Scenario().with_nodes(9).nodes) == 9
     with pytest.raises(ScenarioError) as caught:
         scenario.with_nodes(3)
-    assert str(caught.value) == "scenario 'cut' needs n4, but this setting gives it only n1, n2, n3. Remove the setting"
+    assert (
+        str(caught.value)
+        == "scenario 'cut' needs n4, but with this setting the cluster has only n1, n2, n3. Remove the setting"
+    )
     for count in (0, 10):
         with pytest.raises(ScenarioError, match=f"a cluster can have 1 to 9 nodes, not {count}"):
             scenario.with_nodes(count)

@@ -392,7 +392,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("zeroed-databases", "move `member/snap` away on n1, n2 and n3.", "away on n1."),
         ("pause-then-hang", "Also found: n1 was probably paused", "first: Check whether something paused"),
         ("leader-cannot-send", "Leader n1 lost its majority", "probably paused"),
-        ("damaged-wals-after-restore", "but they can be confirmed writes", "don't run."),
+        ("damaged-wals-after-restore", "perhaps etcd has confirmed some of these writes", "can be confirmed"),
         ("outage-then-restart", "Also found: Leader n2 was stopped with a signal", "Also found: n2 and n3"),
     ],
 )

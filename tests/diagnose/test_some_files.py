@@ -153,7 +153,7 @@ CRASHES = f"{LEADS}; 20 a is-refused b; 25 a starts 2"
         (f"{CRASHES}; 26 a follows c 3", "c replaced it", "Later, c"),
         (f"{CRASHES}; 26 a follows c 4", "Later, c was the leader", "replaced"),
         (f"{LEADS}; 25 a is-slow 5s; 26 a follows c 4", "disk was slow", "replaced"),
-        (f"{LEADS}; 25 a is-slow 5s; 26 a follows c 3; 28 a is-asked b 4", "c replaced it", "steps down"),
+        (f"{LEADS}; 25 a is-slow 5s; 26 a follows c 3; 28 a is-asked b 4", "c became the leader", "steps down"),
         (f"{LEADS}; 20 a is-refused b; 22 a follows c 3; 40 a is-refused c", "not reach b", "not reach b and c"),
     ],
 )

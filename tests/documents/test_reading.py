@@ -333,7 +333,7 @@ def test_a_setting_that_cannot_be(setting: str, message: str) -> None:
     ],
 )
 def test_a_smaller_cluster_may_lack_nobody_who_is_named(changed: dict[str, Any]) -> None:
-    with pytest.raises(ScenarioError, match="needs n5, but this setting gives it only n1, n2, n3"):
+    with pytest.raises(ScenarioError, match="needs n5, but with this setting the cluster has only n1, n2, n3"):
         replace(Scenario(), **changed).with_nodes(3)
 
 

@@ -360,8 +360,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: |-
           etcdctl --endpoints=CLIENT_URL snapshot save now.db
           raftlab etcd keys OTHER_DATA --not-in now.db > keys.sh
-        risk: "Risk: `keys.sh` can bring back keys that clients have deleted. So read it, and delete the lines that you don't want."
-        reason: "Here, CLIENT_URL must belong to the repaired cluster. OTHER_DATA is a backup, a snapshot or an old data directory. To run the commands, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex keys.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`. From the snapshot until this run, clients must not write."
+        risk: "Risk: the script can overwrite a client's new value. So keep the clients stopped until the script has finished. `keys.sh` can also bring back keys that clients have deleted. So read it, and delete the lines that you don't want."
+        reason: "Here, CLIENT_URL must belong to the repaired cluster. OTHER_DATA is a backup, a snapshot or an old data directory. To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex keys.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`."
       - &repeat-writes  # These writes can be newer than the copied keys, so they come later.
         - &newer-writes
           text: "{?!two_versions}If you have restored the cluster and still have an old WAL, repeat the writes that the cluster lacks."
@@ -370,11 +370,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           command: |-
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
-          risk: "Risk: `writes.sh` can repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
+          risk: "Risk: the script can overwrite a client's new value. So keep the clients stopped until the script has finished. `writes.sh` can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
             Name one old directory of each node, even a damaged one: write `dir1 dir2 dir3` instead of OLD_DIR. If a node has used several directories with different data, repeat this step for each one, the oldest first. Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
-            Lines that begin with `#` don't run, but they can be confirmed writes. Remove the `#` before each command that you need. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
-            To run the commands, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`. From the snapshot until this run, clients must not write.
+            Lines that begin with `#` don't run. But perhaps etcd has confirmed some of these writes. Remove the `#` before each command that you need. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
+            To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
         - &last-writes
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, repeat the writes that only the old WALs have."
@@ -382,9 +382,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
           reason: |-
-            Each WAL can have confirmed writes that no database has. Usually, replace OLD_DIR with the old directories of all nodes, with spaces between them. During the outage, did a node run with `--force-new-cluster`, or with empty, older or restored data? If so, do this step once for each directory, and begin with the data of the original cluster. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
-            Lines that begin with `#` don't run, but they can be confirmed writes. Remove the `#` before each command that you need. If two clusters have changed the same key, only your clients know which value is right.
-            To run the commands, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`. From the snapshot until this run, clients must not write.
+            Each WAL can have confirmed writes that no database has. During the outage, did a node run with `--force-new-cluster`, or with empty, older or restored data? If so, do this step once for each directory, and begin with the data of the original cluster. Otherwise write the old directories of all nodes instead of OLD_DIR: `dir1 dir2 dir3`. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
+            Lines that begin with `#` don't run. But perhaps etcd has confirmed some of these writes. Remove the `#` before each command that you need. If two clusters have changed the same key, only your clients know which value is right.
+            To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
         - <<: *last-writes
           text: "If you have restored or added nodes, repeat the writes that only the old WALs have. Be careful with the WAL of {joins}: it can mix the writes of both clusters."
       - text: "If you have kept the restored cluster of {later_restore}, add each node that this cluster lacks."
@@ -394,8 +394,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         risk: &only-one-node "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the command for typing mistakes before you run it."
         reason: Start the added node with a new, empty directory, and with the settings that this command prints. Wait until the node runs before you add the next one.
       - &same-hashes
-        text: If you have restored or added nodes, check that all nodes have the same hash. Also read your oldest and your newest keys. Then start the clients.
-        if_certain: Check that all nodes have the same hash. Also read your oldest and your newest keys. Then start the clients.
+        text: If you have restored or added nodes, check that all nodes have the same hash. Also check the values of your oldest and your newest keys. Then start the clients.
+        if_certain: Check that all nodes have the same hash. Also check the values of your oldest and your newest keys. Then start the clients.
         purpose: compare-hashes
         command: etcdctl endpoint hashkv --cluster
         reason: The output must have a line for each node. If the hashes stay different, keep all data. Stop the nodes, and find the best database with `raftlab etcd databases`. Then restore each node from it (see `raftlab guide real-etcd`).

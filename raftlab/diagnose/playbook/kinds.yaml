@@ -1098,7 +1098,7 @@ slow-disk:
   add: [add_earlier_delay, add_lasting_slow_disk]
   headline:
     - "{already_down} <already_down:was|were> down, so the cluster needed {node} for a majority. But {node}'s disk was slow."
-    - "{node}'s disk was slow, and {successor} replaced it as the leader."
+    - "Leader {node} had a slow disk, and {successor} became the leader."
     - "{node}'s disk was slow."
   effect:
     - "At {late.time}, {node} sent a heartbeat too late. From {time} on, at least {count} writes to disk were slow. One of them took {took}.{?last}"

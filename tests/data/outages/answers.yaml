@@ -43,8 +43,8 @@ disc-35:
 - n1 could not use the discovery service.
 - 'n1 could not start because of a setting: `multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery" or "discovery-srv"`.'
 disk-35:
-- n1's disk was slow, and n2 replaced it as the leader.
-- n2's disk was slow, and n1 replaced it as the leader.
+- Leader n1 had a slow disk, and n2 became the leader.
+- Leader n2 had a slow disk, and n1 became the leader.
 emptymajority-35:
 - n1 and n2 started without their data and formed a new, empty cluster.
 emptyrepair-35:
