@@ -751,6 +751,19 @@ def test_the_picture_does_not_pause_for_a_failure_that_would_come_after_the_goal
     assert (show.stops_early, show.play.passed) == (False, True)
 
 
+@pytest.mark.parametrize("voters", [("n1", "n2"), ("n1", "n2", "n3"), ("n1",)])
+def test_fewer_voters_make_writing_fast_but_the_learner_must_still_write(voters: tuple[str, ...]) -> None:
+    lesson = LessonPlay(*open_lesson("cost"), Progress(), "exam-wrong-city")
+    lesson.do(ChangeMembers(voters))
+    lesson.let_pass(2_000_000)
+    assert lesson.verdict is None
+
+    lesson.do(Propose("x=2"))
+    lesson.let_pass(10_000)
+
+    assert lesson.passed
+
+
 @pytest.mark.parametrize("text", ["300", "300 ms", "300ms"])
 def test_a_number_can_have_the_unit_of_its_question_but_no_other_unit(text: str) -> None:
     lesson = LessonPlay(*open_lesson("tuning"), Progress(), "exam-round-trip")
