@@ -205,6 +205,18 @@ def test_bars_with_different_counts_have_one_label(labels: list[str], count: str
     assert any(line.startswith(f"  {count}  ") for line in drawn), drawn
 
 
+@pytest.mark.parametrize(("candidates", "named"), [(["n1"], []), (["n1", "n5"], ["n1", "n5"])])
+def test_a_count_of_votes_names_its_node_only_if_a_rival_has_a_bar(candidates: list[str], named: list[str]) -> None:
+    voters = ("n1", "n2", "n3", "n4", "n5")
+    rows = tuple(Row(it, "candidate" if it in candidates else "follower") for it in voters)
+    bars = tuple(Bar(it, voters, (it,), label="1 of 5 votes") for it in candidates)
+
+    drawn = "".join(CellDrawing(120, 26, DARK).draw(still(Picture(rows, bars=bars))).lines())
+
+    assert drawn.count("1 of 5 votes") == len(candidates)
+    assert [it for it in voters if f"{it}: 1 of 5 votes" in drawn] == named
+
+
 def test_a_narrow_slot_shows_no_half_frame_beside_a_name() -> None:
     voters = tuple(f"n{it}" for it in range(1, 8))
     picture = Picture(tuple(map(Row, voters)), bars=(Bar("n1", voters, ("n1", "n6"), twice="n6"),))

@@ -132,6 +132,17 @@ def test_a_link_that_loses_all_messages_does_not_work(tmp_path: Path) -> None:
     assert len(story.act(len(story.beats) - 1).end.on_map) == 6
 
 
+@pytest.mark.parametrize(("link", "targets"), [("loss: 0%", ["n2"]), ("loss: 100%", []), ("cut: true", [])])
+def test_the_message_of_a_handover_flies_only_on_a_working_link(tmp_path: Path, link: str, targets: list[str]) -> None:
+    script = f"{{at: 0s, timer: {{node: n1, after: 5ms}}}}, {{at: 90ms, link: {{from: n1, to: n2, {link}}}}}"
+    (tmp_path / "a.yaml").write_text(f"{{nodes: 3, until: 150ms, script: [{script}, {{at: 100ms, transfer: n2}}]}}")
+    story = show(str(tmp_path / "a.yaml"))
+
+    act = story.act([it.kind for it in story.beats].index("transfer"))
+
+    assert [it.target for it in act.flights] == targets
+
+
 def test_a_learner_that_reaches_all_voters_is_no_possible_winner(tmp_path: Path) -> None:
     story = _with_triangle_cut(tmp_path / "a.yaml", "nodes: 4, learners: [n4]")
 

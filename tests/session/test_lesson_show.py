@@ -92,6 +92,17 @@ def test_in_a_pause_each_key_shows_a_caption_with_its_picture() -> None:
     assert any(it.has_crown for it in scene.nearer.rows)
 
 
+def test_in_a_pause_each_key_shows_the_result_on_a_board() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("raft-and-paxos"), Progress(), "old-value"))
+    show.watch()
+    show.paused = True
+    show.skip()
+
+    show.skip()
+
+    assert show.board.scene().nearer == show.board.sheet.act.end != show.board.sheet.act.start
+
+
 def test_the_cluster_is_never_further_than_the_picture() -> None:
     show = LessonShow(play(at="stop-it"))
     leader = show.play.session.state().leader()
