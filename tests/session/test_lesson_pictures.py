@@ -1160,7 +1160,7 @@ def test_a_table_shows_that_an_entry_is_only_in_memory() -> None:
     show.solve()
     show.finish()
 
-    assert [row[3].text for row in show.tables()] == [f"saved entries: {count} of 1" for count in (1, 1, 0)]
+    assert [row[3].text for row in show.tables()] == [f"{count} of 1 entry" for count in (1, 1, 0)]
 
 
 def test_the_hard_question_about_figure_8_shows_the_deletions_that_its_answer_explains() -> None:
