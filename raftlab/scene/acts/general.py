@@ -95,6 +95,7 @@ def show_message(director: Director, beat: Beat) -> Act:
         start, end = (_with_confirmations(director, it, flight.target, new_commit) for it in (start, end))
     elif index := _waiting_index(director.state(end.position), arrival):
         start, end = (_with_confirmations(director, it, flight.target, index) for it in (start, end))
+        flight = replace(flight, stays=start.bars == end.bars)  # A repeated confirmation doesn't change the bar.
     elif isinstance(arrival.message, m.AppendEntriesReply) and arrival.message.success and start.rows == end.rows:
         flight = replace(flight, stays=True)  # No bar counts this confirmation, so only the message can show it.
     return Act(start, end, (flight,))
