@@ -1,5 +1,6 @@
 """What teachers need in a hall: true arrows, keys for the tasks, and pictures that the last row can read."""
 
+from itertools import pairwise
 from math import dist
 from random import Random
 
@@ -137,6 +138,26 @@ def test_the_cross_of_a_broken_link_is_far_from_a_vote(step: str, sentence: str)
     broken, arrows = ([x for it in paths if it.key.startswith(key) for x in it.points[::2]] for key in ("bro", "arr"))
 
     assert max(broken) + 20 < min(arrows)
+
+
+def test_the_cross_of_a_broken_link_is_beside_a_pre_vote() -> None:
+    found = shapes(slide("partial-partitions", "ask-first", "n3 is deaf and keeps asking"))
+    label = next(it for it in found.values() if isinstance(it, Box) and "n3" in it.key and "n2" in it.key)
+
+    assert max(found["broken n1 n3 cross"].points[::2]) < label.x
+
+
+def test_each_link_to_one_node_has_its_own_end() -> None:
+    found = shapes(slide("partial-partitions", "stuck", "PreVote has a weakness"))
+    ends = [found[f"link {it} n5"].points[-1] for it in ("n4", "n3", "n2", "n1")]
+
+    assert all(lower - upper > 12 for upper, lower in pairwise(ends))
+
+
+def test_a_repeated_answer_stays_in_the_picture() -> None:
+    flying = slide("commit", "answer-twice", "The same answer arrives again").scene.flying
+
+    assert [(it.flight.source, it.flight.target) for it in flying] == [("n2", "n1")]
 
 
 def test_options_leave_room_between_a_broken_link_and_the_links_that_work() -> None:

@@ -23,6 +23,10 @@ def test_a_link_from_the_leader_does_not_run_along_the_followers():
     assert points[-2] - points[0] > 100
 
 
+def test_a_refusal_has_an_arrow_to_the_candidate():
+    assert "arrow n3 n2 no" in on_phone("disks", "same-term", is_solved=True)
+
+
 def test_a_label_at_the_left_of_a_node_is_inside_the_picture():
     right, _, text, size, *_ = on_phone("joint-consensus", "swap")["n4 group"]
 

@@ -75,7 +75,8 @@ def link_points(layout: Layout, one: str, other: str) -> tuple[float, ...]:
     between = [it for it in layout.picture.rows if top <= layout.y[it.name] <= bottom]
     column = [it for it in between if layout.message_end(it)[1] == side1]
     shortest = 200 if side1 < 0 and (one, other) in layout.picture.intact else 300  # A cross or a crown needs room.
-    if side1 > 0 and layout.picture.arrows():  # The cross of a curve would lie on a vote's arrow.
+    has_votes = layout.picture.arrows() or any(it.is_pre_candidate for it in column)
+    if side1 > 0 and has_votes:  # The cross of a curve would lie on a vote's arrow.
         shortest = 260
     if side1 == side2 and len(column) == 2 and bottom - top > shortest and not layout.picture.working:
         x, crown = layout.x(column[0]), 60 * column[1].has_crown  # No node is in the way, so the line can be straight.
@@ -84,7 +85,22 @@ def link_points(layout: Layout, one: str, other: str) -> tuple[float, ...]:
     for row in layout.picture.rows:  # A curve that touches a leader would look like the leader's own link.
         if side1 == side2 < 0 and row.role != "follower" and top < layout.y[row.name] < bottom:
             bend = min(bend, (x1 - layout.message_end(row)[0]) / 2)
+    if (one, other) in layout.picture.working:
+        y1, y2 = _end_of_link(layout, one, other), _end_of_link(layout, other, one)
+        bend = min(bend, abs(y2 - y1) * 0.35) if side1 == side2 else bend  # A wide curve would cross the leader's link.
     return points_of((x1, y1, x1 + side1 * bend, y1, x2 + side2 * bend, y2, x2, y2))
+
+
+def _end_of_link(layout: Layout, name: str, other: str) -> float:
+    """Return the y at which the working link from `other` reaches a node. Each link has its own end."""
+
+    def order(peer: str) -> tuple[float, float]:
+        down = layout.y[peer] - layout.y[name]
+        # The shortest curves of the node's column get the outer ends, so that the links don't cross.
+        return 1 / down if layout.x(layout.rows[peer]) == layout.x(layout.rows[name]) else 0, down
+
+    peers = sorted((b if a == name else a for a, b in layout.picture.working if name in (a, b)), key=order)
+    return layout.y[name] + (peers.index(other) - (len(peers) - 1) / 2) * 2 * layout.radius / len(peers)
 
 
 def draw_arrows(layout: Layout) -> list[Shape]:
@@ -106,7 +122,8 @@ def draw_arrows(layout: Layout) -> list[Shape]:
             height = min(60, layout.cell_height)
             rim = theme.muted if arrow.is_ignored else colour
             labels[voter.name] = draw_tag(key, theme, right - width / 2, y, height, arrow.label, rim)
-            right -= width + 4
+            if arrow.text != NO or right - left - width >= 54:  # Otherwise the arrow starts behind its label.
+                right -= width + 4
         if right - left >= 50:
             lines += _arrow(layout, arrow, left, right, colour)
     for name in layout.picture.late_voters if labels and layout.row_height >= 100 else ():
