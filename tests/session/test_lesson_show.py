@@ -92,6 +92,17 @@ def test_in_a_pause_each_key_shows_a_caption_with_its_picture() -> None:
     assert any(it.has_crown for it in scene.nearer.rows)
 
 
+def test_in_a_pause_each_key_shows_the_result_on_a_board() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("raft-and-paxos"), Progress(), "old-value"))
+    show.watch()
+    show.paused = True
+    show.skip()
+
+    show.skip()
+
+    assert show.board.scene().nearer == show.board.sheet.act.end != show.board.sheet.act.start
+
+
 def test_the_cluster_is_never_further_than_the_picture() -> None:
     show = LessonShow(play(at="stop-it"))
     leader = show.play.session.state().leader()
@@ -749,6 +760,19 @@ def test_the_picture_does_not_pause_for_a_failure_that_would_come_after_the_goal
     show.finish()
 
     assert (show.stops_early, show.play.passed) == (False, True)
+
+
+@pytest.mark.parametrize("voters", [("n1", "n2"), ("n1", "n2", "n3"), ("n1",)])
+def test_fewer_voters_make_writing_fast_but_the_learner_must_still_write(voters: tuple[str, ...]) -> None:
+    lesson = LessonPlay(*open_lesson("cost"), Progress(), "exam-wrong-city")
+    lesson.do(ChangeMembers(voters))
+    lesson.let_pass(2_000_000)
+    assert lesson.verdict is None
+
+    lesson.do(Propose("x=2"))
+    lesson.let_pass(10_000)
+
+    assert lesson.passed
 
 
 @pytest.mark.parametrize("text", ["300", "300 ms", "300ms"])
