@@ -168,10 +168,10 @@ def _follower_behind(facts: Facts) -> str:
     if not behind:
         return ""
     fact = tr_count(
-        "{node} doesn't catch up with {leader}, the leader of term {term}. {node} reaches this term, but ends "
-        "without any entry from it.",
-        "{node} don't catch up with {leader}, the leader of term {term}. They reach this term, but end without any "
-        "entry from it.",
+        "{node} doesn't catch up with {leader}, the leader of term {term}. At the end, {node} is in this term, but has "
+        "no entry from this term.",
+        "{node} don't catch up with {leader}, the leader of term {term}. At the end, they are in this term, but "
+        "have no entry from this term.",
         len(behind),
         leader=win.node,
         node=listed(behind),

@@ -286,7 +286,7 @@ TEXTS_BY_RULE: Final = {
         tr("Look at all code that sets the commit index."),
         tr(
             "Change the commit index only if the new value is higher. An old AppendEntries or InstallSnapshot can"
-            " arrive late. Also, a new leader can have a lower commit index than its followers."
+            " arrive late. A new leader can also send a lower commit index. Ignore the lower value in each case."
         ),
     ),
     "Snapshot Term": RuleTexts(

@@ -230,7 +230,7 @@ def _mistakes(timeline: Timeline, broken: e.InvariantBroken, position: int, bars
             return {node: tr("kept entry {index}", index=broken.index)}
         case "Election Quorum":
             return {
-                name: tr("old vote: term {term}", term=timeline.state(at).nodes[name].current_term)
+                name: tr("voted in term {term}", term=timeline.state(at).nodes[name].current_term)
                 for at, _ in broken.proofs
                 if (name := str(timeline.event(at).node)) in broken.voters_from_older_terms
             }

@@ -319,7 +319,7 @@ def test_a_step_has_the_role_of_its_line(path):
     [
         (
             f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; c term=3; a term=3 role=follower",
-            "doesn't show a as a candidate in term 3",
+            "a starts no recorded election in term 3",
         ),
         (
             f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; b term=2",
@@ -842,7 +842,7 @@ def test_the_advice_for_a_commit_without_a_majority_is_a_list(path):
         (f"{NEEDS_SNAPSHOT}; {INSTALLS}; a down=true; {OLD_LOG}", "another entry 2, from term 1", "without this entry"),
         (f"{SECOND}; a commit=1; b log=12; c log=12", "has entry 2 from its own term", "leaderCommit"),
         (f"{STORED}; a commit=1; b commit=1", "last log index", "leaderCommit"),
-        (f"{STORED}; a commit=1; b commit=1; b commit=0", "new leader can have a lower", "placeholder"),
+        (f"{STORED}; a commit=1; b commit=1; b commit=0", "new leader can also send a lower", "placeholder"),
         (f"{STORED}; a commit=1; b term=2 role=candidate vote=b", "no winner", "leaderCommit"),
         (f"{ELECTED}; a log=111; c term=1", "b and c don't catch up with a", "leaderCommit"),
         (f"{ELECTED}; a log=111; c term=1", "how the leader sets `prevLogIndex`", "leaderCommit"),

@@ -201,7 +201,7 @@ def test_an_election_without_a_majority_shows_the_old_vote_and_no_entries(tmp_pa
 
     assert not picture.has_logs
     assert [(it.counted, it.label) for it in picture.bars] == [(("b",), "1 of 3 votes")]
-    assert picture.row("c").fault == "old vote: term 2"
+    assert picture.row("c").fault == "voted in term 2"
 
 
 @pytest.mark.parametrize("end", ["", "; c vote=c"])
@@ -308,9 +308,9 @@ def test_a_leader_without_a_majority_shows_all_old_votes_that_it_needs(tmp_path)
     )
     picture = last_picture(timeline, "InvariantBroken")
     assert [it.label for it in picture.bars] == ["1 of 5 votes"]
-    assert {it.name: it.fault for it in picture.rows if it.fault} == dict.fromkeys("de", "old vote: term 1")
+    assert {it.name: it.fault for it in picture.rows if it.fault} == dict.fromkeys("de", "voted in term 1")
     scene = Moments(timeline).scene(timeline.postings("InvariantBroken")[-1], "")
-    assert "".join(CellDrawing(80, 8, DARK).draw(scene).lines()).count("old vote: term 1") == 2
+    assert "".join(CellDrawing(80, 8, DARK).draw(scene).lines()).count("voted in term 1") == 2
 
 
 def test_a_second_commit_at_an_index_shows_the_lost_entry(tmp_path):
@@ -491,7 +491,7 @@ def test_the_old_vote_of_a_candidate_is_beside_this_candidate(tmp_path, width):
     (tmp_path / "run.jsonl").write_text(recording(changes))
     timeline = open_traces([str(tmp_path / "run.jsonl")]).timeline
     scene = Moments(timeline).scene(timeline.postings("InvariantBroken")[0], "")
-    assert re.search(r"c +2 ▎ {1,3}old vote: term 1", "\n".join(CellDrawing(width, 16, DARK).draw(scene).lines()))
+    assert re.search(r"c +2 ▎ {1,3}voted in term 1", "\n".join(CellDrawing(width, 16, DARK).draw(scene).lines()))
 
 
 def test_the_way_to_a_proof_omits_an_election_whose_term_already_has_a_leader(tmp_path):

@@ -94,9 +94,12 @@ def _paint_bar(painting: Painting, bar: Bar, y: int, title: str) -> None:
         name = short_name(bar.counted[slot]) if slot < len(bar.counted) else ""
         if is_forgotten := bool(bar.forgotten) and slot == len(bar.counted):
             name = f"×{short_name(bar.forgotten)}"
-        if is_forgotten or (name and bar.counted[slot] == bar.twice):
+        if is_forgotten:
             canvas.frame(x, y, width, palette.bad, high=places.high)
             _name_in_frame(canvas, x, y, width, name, palette.bad)
+        elif name and bar.counted[slot] == bar.twice:  # The label counts this vote, so its slot can't be hollow.
+            canvas.block(x, y, width, palette.bad, high=places.high)
+            canvas.text(x + max(0, width - len(name)) // 2, y, name[-width:], palette.ground, style=BOLD)
         elif name and bar.has_ticks and not bar.blocked:
             ticked = f"✓{name}" if len(name) < int(step) - 1 else name  # A plain name looks like a node.
             ballot(canvas, x, y, width, ticked, term, palette, high=places.high)

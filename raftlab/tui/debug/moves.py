@@ -26,7 +26,7 @@ _NOT_FOUND: Final = {
         tr("No earlier event shows that a node deletes or refuses entries."),
         tr("No later event shows that a node deletes or refuses entries."),
     ),
-    "broken": (tr("There is no earlier broken rule."), tr("raftlab marks no later broken rule.")),
+    "broken": (tr("raftlab marks no earlier broken rule."), tr("raftlab marks no later broken rule.")),
 }
 """Each kind of event has two "not found" messages. The first is for a backward jump, the second for a forward jump."""
 

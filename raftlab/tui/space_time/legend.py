@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Final
 
 from rich.cells import cell_len
@@ -17,15 +18,20 @@ from raftlab.view.space_time.order import Relation
 _RELATION_WORDS: Final = {
     Relation.HERE: tr("▸ here"), Relation.CAUSE: tr("▲ cause"), Relation.CONSEQUENCE: tr("▼ effect"),
     Relation.BEFORE: tr("△▽ before, after"), Relation.AFTER: tr("△▽ before, after"),
-    Relation.CONCURRENT: tr("∥○ no known link"),
+    Relation.CONCURRENT: tr("∥○ no known cause or effect of ▸"),
 }  # fmt: skip
+_EVENT: Final = tr("●• on a line: event")
 _MARK_WORDS: Final = {
-    "●": tr("●• event"), "•": tr("●• event"), "✓": tr("✓ commit"), "↑": f"↑ {tr_as('mark', 'starts')}",
+    "●": _EVENT, "•": _EVENT, "✓": tr("✓ commit"), "↑": f"↑ {tr_as('mark', 'starts')}",
     "▸": f"▸ {tr_as('mark', 'goes on')}", "+": f"+ {tr_as('mark', 'joins')}", "−": tr("− deletes entries"),
     "!": tr("! broken rule"), "┄": tr("┄ whole cluster"),
 }  # fmt: skip
 _ARROW_WORDS: Final = {"✕": tr("✕ lost"), "?": tr("? sender or receiver unknown")}
-_LABEL_WORDS: Final = {HEART: tr("♥ heartbeat"), "AE ": "AE AppendEntries"}  # not translated
+_LABEL_WORDS: Final = {
+    HEART: tr("♥ heartbeat"), "AE ": "AE AppendEntries",  # not translated
+    r"[●•○] \+\d": tr("+8 stores entry 8"),
+}  # fmt: skip
+"""Each key is a regular expression that finds this label in the diagram."""
 
 LANE_LINES: Final = {
     Look.LEADER: "┃", Look.OLD_LEADER: "┃", Look.CANDIDATE: "╎", Look.PRE_CANDIDATE: "╎", Look.FOLLOWER: "│",
@@ -57,7 +63,7 @@ def legend_of(page: Page, now: dict[str, LaneState], arrow_symbols: set[str], ma
         *(words for it, words in _ARROW_WORDS.items() if it in arrow_symbols),
         *(f"{GLYPHS[it]}{LANE_LINES[it].strip()} {state_word(it)}" for it in Look if it in looks),
         *(words for it, words in _MARK_WORDS.items() if it in marks),
-        *(words for it, words in _LABEL_WORDS.items() if it in text),
+        *(words for it, words in _LABEL_WORDS.items() if re.search(it, text)),
     ]
     return list(dict.fromkeys(found))
 
