@@ -52,6 +52,9 @@ WRONG_ID: Final = NoteForm(
     "error: streaming request ignored (ID mismatch got {expected} want {owner})",  # not translated
 )
 """These are etcd's own words. The process has the ID of `owner`."""
+MESSAGE_FOR_ANOTHER_ID: Final = NoteForm(
+    "warning: rejected Raft message to mismatch member (mismatch-member-id: {expected})",  # not translated
+)
 OTHER_ADDRESS: Final = NoteForm(
     stored("raftlab found that this process has the ID of {owner}, but the address of {host}")
 )

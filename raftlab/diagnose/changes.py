@@ -9,6 +9,7 @@ from math import inf
 from typing import Any, Final, NamedTuple
 
 from raftlab.core.etcd_flags import SHARED
+from raftlab.core.model import is_etcd_id
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.playbook import Sentences
 from raftlab.diagnose.signs import Sign
@@ -65,6 +66,8 @@ class Change(NamedTuple):
         """Return the sentence that describes the change, still without its values."""
         if self.is_new_flag and self.flag == "listen-peer-urls" and "//" not in self.new:
             return tr("{node} restarts, and listens for other nodes at {new} instead of {old}.")  # etcd logs no URL.
+        if self.kind == "new-voter" and is_etcd_id(self.node):
+            return tr("Somebody adds a voter, which gets the ID {node}.")
         return _TEXTS[self.kind]
 
     @property

@@ -182,8 +182,8 @@ def _repair(case: Case) -> CaseOutcome | None:
         return CaseOutcome(State.WORKS_AGAIN, sign, (case.node,)) if sign else None
     if case.kind == "restore-mistake" and (sign := _join_of_the_restored(case)):
         return CaseOutcome(State.WORKS_AGAIN, sign, (case.node,))
-    is_alone_again = case.kind == "new-voter-missing" and history.voters(case.node) == [case.node]
-    if is_alone_again and (leads := history.first("leads", case.node, case.start_us)):
+    leads = history.first("leads", case.node, case.start_us) if case.kind == "new-voter-missing" else None
+    if leads and [case.node] in (history.voters(case.node, leads.at_us), history.voters(case.node)):
         return CaseOutcome(State.WORKS_AGAIN, leads, (case.node,))
     if case.has("owner_panic") and history.period("down", history.newest_name(case.logged.owner), history.end_us):
         return None  # The node whose ID was copied still needs the advice.

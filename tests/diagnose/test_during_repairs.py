@@ -46,6 +46,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "promoted-then-two-stop" (without the files of n3 and n4), "address-changed-back",
 "learner-starts-as-new", "removed-while-another-is-down", "upgrade-then-silent-node" (only the file of n1),
 "new-address-then-all-killed-34", "renewed-after-restarts", "wrong-cluster-across-a-gap", "alarm-and-same-quota",
+"typo-then-restored", "typo-restored-and-added", "locked-at-another-address", "two-moved-with-a-leader",
 "all-quotas-lowered", "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
@@ -112,9 +113,13 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("new-address-then-all-killed-34", "but other nodes looked for it at", "n2 has a connection with n3"),
         ("renewed-after-restarts", "connections to n1, n2 and n3 work again", "first: Find each expired"),
         ("wrong-cluster-across-a-gap", "The trouble seems to be over", "at least 2 times"),
-        ("wrong-cluster-across-a-gap", "Keep each old data directory", "The restored data can lack"),
+        ("wrong-cluster-across-a-gap", "Keep each old data directory", "that the restored data lacks"),
         ("alarm-and-same-quota", "first: Save a snapshot", "If you have already raised"),
         ("two-damaged-wals", "use another disk for the copy", "If you rebuild the cluster"),
+        ("typo-then-restored", "Also found: Somebody added a new node", "The cluster has no majority without n2"),
+        ("typo-restored-and-added", "At 16:33:58, the cluster has a leader again", "adds ef3165"),
+        ("locked-at-another-address", "nc -vz 127.97.13.2 2380", "nc -vz 127.97.13.12"),
+        ("two-moved-with-a-leader", "n1 probably still has a majority", "no proof"),
         ("full-and-one-down", "5. If n3 is still down, start it", "5. Shrink"),
         ("copy-of-the-leader", "can't tell whether n2 still has a majority", "with a majority"),
         ("last-containers-two-wiped", "n2 and n3 started without their data and formed a", "whether the cluster is"),

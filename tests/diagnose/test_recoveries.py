@@ -289,7 +289,11 @@ CRASH_LOOP = "0 ab voters 10 11 12; 1 a leads 2; 1 b follows a 2; 10 a reads-eof
         (f"{DOWN}; 20 b fails error listing data dir: x", "b also failed to start.*Also repair b", "rebuild"),
         (DOWN, "If you can't get a majority of the voters running", "also failed"),
         (LEFT_OUT, "first: The restored cluster doesn't contain b", "Correct the address|still can't start"),
-        (LEFT_OUT, "for at least 30 s. Then a started from a restored snapshot", r"for at least 30 s\.(?! Then)"),
+        (
+            "healthy; 10 bc stops; 12 a gives-up 2; 30 a stops; 40 a restores; 40 a voters 10; 41 a leads 2",
+            "for at least 30 s. Then a started from a restored snapshot",
+            r"for at least 30 s\.(?! Then)",
+        ),
         (MOVED_AND_RESTORED, "a starts with the data of the snapshot", r"after the snapshot[^ ]*(.*\n){1,6}.*x:2"),
         (
             "0 bc follows a 2; 1 bc is-removed; 1 bc is-out",

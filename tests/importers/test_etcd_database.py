@@ -137,7 +137,7 @@ def test_one_wal_of_two_nodes_gets_a_note(tmp_path: Path) -> None:
     wal.write(tmp_path / "wal")
     file = written(tmp_path, meta(1, 3), b"?", leaf({b"a": b"", b"b": b""}), buckets(20, members_page=2))
 
-    assert "can have more writes" in read_writes([tmp_path, tmp_path / "wal"], file)[1][-1]
+    assert "the list can lack writes. If another" in read_writes([tmp_path, tmp_path / "wal"], file)[1][-1]
 
 
 @pytest.mark.parametrize(
@@ -233,7 +233,7 @@ def test_a_complete_wal_shows_which_nodes_are_from_before_a_restore(first_entry,
     writes, notes = read_writes([tmp_path], file)
 
     assert writes[-1].is_above_commit != is_command
-    assert any("can have more writes" in it for it in notes) != is_command
+    assert any("the list can lack writes. If another" in it for it in notes) != is_command
 
 
 def test_a_node_that_has_joined_after_the_backup_can_have_other_writes(tmp_path: Path) -> None:
@@ -244,7 +244,7 @@ def test_a_node_that_has_joined_after_the_backup_can_have_other_writes(tmp_path:
 
     _, notes = read_writes([tmp_path], written(tmp_path, meta(1, 2), b"?", buckets(20, node=0xA)))
 
-    assert "can have more writes" in notes[-1]
+    assert "the list can lack writes. If another" in notes[-1]
 
 
 @pytest.mark.parametrize(("node", "is_still_on"), [(7, False), (8, True)])

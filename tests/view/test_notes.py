@@ -26,3 +26,9 @@ def test_an_id_mismatch_says_which_id_was_expected() -> None:
     said = {_noted(SourceNoted(1, "n2", None, None, it)) for it in texts}
 
     assert said == {"The process at n2's address refuses a connection: it has n3's ID"}
+
+
+def test_a_message_for_another_id_names_the_address() -> None:
+    text = "warning: rejected Raft message to mismatch member (mismatch-member-id: n3)"
+
+    assert _noted(SourceNoted(1, "n3", None, None, text)).endswith("refuses a message for n3: it has another ID")

@@ -112,8 +112,11 @@ def _follows_despite_errors(history: ClusterHistory, node: str) -> bool:
         return False
     news = (it for name in _CONNECTION_NEWS for it in history.all(name, start_us=follows.at_us - _TWO_REPORTS))
     own = [it for it in news if {it.node, it.peer} == {node, follows.peer}]
-    has_moved = len({it.logged.value for it in history.settings("listen-peer-urls", follows.peer, follows.at_us)}) > 1
-    if has_moved or history.about("address-updated", follows.peer, end_us=follows.at_us):
+
+    def has_moved(name: str) -> bool:
+        return len({it.logged.value for it in history.settings("listen-peer-urls", name, follows.at_us)}) > 1
+
+    if has_moved(follows.peer) or history.about("address-updated", follows.peer, end_us=follows.at_us):
         # The opposite case: the leader has a wrong address, so only the leader can open connections.
         later = (it for it in own if it.at_us >= follows.at_us and it.name != "connected")
         errors = {(it.name, it.node) for it in later}
@@ -122,7 +125,9 @@ def _follows_despite_errors(history: ClusterHistory, node: str) -> bool:
         if errors == {("unreachable", node)}:
             return True
     only_errors = all(it.name == "unreachable" and it.peer == node for it in own if it.at_us >= follows.at_us)
-    return history.is_etcd and only_errors and any(it.name == "unreachable" and it.at_us < follows.at_us for it in own)
+    fails_before = any(it.name == "unreachable" and it.at_us < follows.at_us for it in own)
+    has_wrong_address = has_moved(node) and not history.about("address-updated", node)
+    return history.is_etcd and only_errors and (fails_before or has_wrong_address)
 
 
 def _misses_trouble(history: ClusterHistory, nodes: set[str], failed: str) -> bool:

@@ -545,7 +545,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: |-
           etcdctl endpoint health --cluster
           etcdctl snapshot save FILE
-        reason: "An error about {node} is normal here."
+        reason: "It is normal if the first command reports an error about {node}."
       - text: "{?is_needed}When all other nodes are healthy, remove {node}. Add it again with an empty directory."
         wipes: true
         reason: *start-again
@@ -1175,7 +1175,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?cannot_commit}Check whether {node} or another node really uses {stored_url}. If so, write `NAME={stored_url}` in {node}'s `--initial-cluster`. NAME is the node with this address. Then start {node}."
       reason: "If this is {node}'s own address, also put it into `--initial-advertise-peer-urls` and `--listen-peer-urls`."
     - text: "{?cannot_commit}{?!is_second_voter}If {stored_url} has a typing mistake, first start each other voter that is down. With a majority, `etcdctl member update` can correct the address. Rebuild the cluster only if you can't get a majority."
-    - text: "{?cannot_commit}{?is_second_voter}If no node can ever use {stored_url}, for example because of a typing mistake, rebuild the cluster without {node}. The steps for a rebuild are under “Also found”. Do them now."
+    - text: "{?cannot_commit}{?is_second_voter}If no node can ever use {stored_url}, for example because of a typing mistake, rebuild the cluster without {node}. The steps for a rebuild are under “Also found”. Do them now, but skip the step that starts {node}."
       purpose: drop-new-voter
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
     - &copy-urls
@@ -1190,8 +1190,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   already-running:
     - {text: "{?back}Find out what blocked {node}'s start, so that this doesn't happen again."}
     - {text: "{?!back}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
-    - text: "{?!address}{?!back}If that process is an older, healthy copy of {node}, keep it, and stop the new one. If it is another program, such as a backup, end it. If {node} still waits for the lock, it then continues by itself. Otherwise start {node}."
-      reason: "If the older copy hangs or doesn't answer, end it with `kill -9`. Then start {node} with its old data."
+    - text: "{?!address}{?!back}If that process is an older, healthy copy of {node}, keep it, and stop the new one."
+    - text: "{?!address}{?!back}If that process is an older copy of {node} that hangs or doesn't answer, end it with `kill -9`. If it is another program, such as a backup, end it normally."
+      is_fallback: true
+      reason: "If {node}'s new process still waits for the lock, it then continues by itself. Otherwise start {node} with its old data."
     - text: "{?address}{?!back}If no process uses the port now, start {node}. Perhaps its old process was still shutting down."
       starts: [node]
     - text: "{?address}{?!back}If the blocking process is {node} itself and it works, let it run. Stop the service or the script that starts {node} a second time."
@@ -1322,7 +1324,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       purpose: choose-cluster
       reason: If you keep the old cluster, skip the next steps.
     - <<: *newer-writes
-      text: The restored data can lack the last confirmed writes. So repeat the writes that the cluster lacks. If possible, do this before you start the clients.
+      text: Look for confirmed writes that the restored data lacks, and repeat them. If possible, do this before you start the clients.
       wipes: false
     - <<: *same-hashes
       text: "{?several}Check that all nodes have the same hash. Then start the clients."

@@ -1552,7 +1552,9 @@ new-voter-missing:
     - "Somebody added a new node, but it didn't answer. So leader {node} lost its majority."
   effect: *no-leader
   steps:
-    added: "{new_voter} becomes a voter. From now on, it counts for the majority, even if it isn't running."
+    added:
+      - "{?new_id}A new voter gets the ID {new_voter}. From now on, it counts for the majority, even if it isn't running."
+      - "{new_voter} becomes a voter. From now on, it counts for the majority, even if it isn't running."
     lost_majority: ["{node} steps down: it reaches at most {reached} of the {size} voters, including itself.", *gives-up]
     voter_signal: "{voter_signal} gets a signal and begins to shut down."
     last_node: *last-stop

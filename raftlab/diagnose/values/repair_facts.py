@@ -168,6 +168,14 @@ class RepairFacts:
         # In these errors, the last address belongs to the other end.
         errors = (re.search(r"(?:dial|read) tcp (?:\S+->)?(\S+):", it.logged.error) for it in failed)
         url = self.peer_url if node == case.node else ""
+        if (
+            url
+            and self.changed_url
+            and not any(it.restored or it.has_no_data for it in history.all("started", node)[1:])
+        ):
+            url = history.settings("initial-advertise-peer-urls", node)[
+                0
+            ].logged.value  # The others still use this URL.
         if not url and not history.about("address-updated", node):
             url = history.peer_urls.get(node, "")
         for address in chain([node], (it[1] for it in errors if it), [url.partition("//")[2]]):

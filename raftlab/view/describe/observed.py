@@ -99,6 +99,8 @@ def _noted(event: e.SourceNoted) -> str:
         return tr("{node} learns that the address of {peer} is now {urls}", node=event.node, **update)
     if ids := notes.WRONG_ID.read(event.text):
         return tr("The process at {expected}'s address refuses a connection: it has {owner}'s ID", **ids)
+    if ids := notes.MESSAGE_FOR_ANOTHER_ID.read(event.text):
+        return tr("The process at {expected}'s address refuses a message for {expected}: it has another ID", **ids)
     if event.text.startswith((_RAFT_PART, _WHOLE_REQUEST)) and (took_us := logged_duration(event.text)):
         if event.text.startswith(_RAFT_PART):  # etcd can log both lines for the same request.
             text = tr("A request on {node} waits {duration} for its commit and for earlier requests")

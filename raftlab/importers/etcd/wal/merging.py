@@ -118,7 +118,12 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
     if all(it.end.entry < database.last_entry for it in wals):
         notes.append(tr("these WALs end before entry {index}. If you have another node's DIR, add it", **facts))
     elif len(nodes) < len(_real_nodes(database, wals) | _changed_nodes(database, wals)):
-        notes.append(tr("another node's WAL can have more writes. If you have another node's DIR, add it"))
+        notes.append(
+            tr(
+                "raftlab hasn't read the WAL of each node, so the list can lack writes. "
+                "If another WAL still exists, add its DIR"
+            )
+        )
     return notes
 
 
