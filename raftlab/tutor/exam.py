@@ -65,11 +65,11 @@ def by_lesson(asked: list[Question]) -> dict[str, list[Question]]:
 
 
 def where_to_learn(name: str) -> str:
-    """Return a sentence such as "This question is about lesson 3: Log replication"."""
+    """Return a sentence such as "You can learn this in lesson 3: Log replication"."""
     with suppress(LessonError):
         if entry := lesson_entry(name):
-            return tr("This question is about lesson {number}: {title}", number=entry.number, title=entry.title)
-    return tr("This question is about lesson {name}", name=name)
+            return tr("You can learn this in lesson {number}: {title}", number=entry.number, title=entry.title)
+    return tr("You can learn this in lesson {name}", name=name)
 
 
 def _title(name: str, entries: dict[str, Entry]) -> str:

@@ -165,7 +165,7 @@ def test_the_reply_to_an_answer_opens_only_the_lesson_that_it_names(monkeypatch:
     monkeypatch.setattr(course, "_our_course", course._read_course)  # Another test may have filled the cache.
     monkeypatch.setattr(course, "open_lesson", lambda name: names.append(name) or opened(name))
 
-    assert where_to_learn("final-exam") == "This question is about lesson 25: Final exam"
+    assert where_to_learn("final-exam") == "You can learn this in lesson 25: Final exam"
     assert names == ["final-exam"]
 
 
