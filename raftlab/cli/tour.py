@@ -101,7 +101,8 @@ def tour() -> Iterator[str]:
     yield from _logs(lane)
     yield ""
     yield tr(
-        "In a terminal, with no pipe and no `>`, `raftlab` opens the home screen. `raftlab learn why-logs` starts lesson 1."
+        "In a terminal, with no pipe and no `>`, `raftlab` opens the home screen. "
+        "`raftlab learn why-logs` starts lesson 1."
     )
     yield tr("`raftlab show symmetric-partition` shows this run in a window. `raftlab --help` lists all commands.")
     yield tr("Do you have the logs of a real cluster? `raftlab diagnose LOGS` says what went wrong.")
