@@ -798,7 +798,7 @@ def test_a_drop_replaces_files_of_another_cluster_and_offers_to_open_all(old):
 
 def test_a_voter_that_never_started_is_in_the_picture_the_table_and_the_reasons():
     reader = dropped(*sorted((OUTAGES / "addstop-35").iterdir()))
-    new = re.search(r"(\w+) becomes a voter", " ".join(texts(reader, "proof")))[1]
+    new = re.search(r"A new voter gets the ID #?(\w+)", " ".join(texts(reader, "proof")))[1]
 
     reader.use("steps down: it reaches at most")
 
@@ -1187,8 +1187,8 @@ def test_a_lost_majority_comes_before_the_trouble_of_a_node_that_it_does_not_nee
 def test_the_steps_for_the_whole_cluster_are_not_repeated_for_each_node():
     advice = texts(outage("twodamaged-34"), "aside")[0]
 
-    assert "on the machines of e2 and e3, and look for disk errors." in advice
-    assert "restore each node from it. Do this step" not in advice.replace("`", "")
+    assert "on the machines of e2 and e3. If it shows disk errors" in advice
+    assert "Do this step for" not in advice
 
 
 def test_the_picture_shows_the_last_entry_of_a_voter_if_the_quoted_line_has_it():

@@ -81,9 +81,19 @@ def _is_new_trouble(history: ClusterHistory, node: str, last: Sign, sign: Sign) 
     """Return whether a long gap separates two signs. A NOSPACE alarm and a wrong cluster ID last until their repair."""
     if sign.name == "no-space" and not history.first("alarm-removed", start_us=last.at_us, end_us=sign.at_us):
         return False
-    if sign.name == "other-cluster" and not history.about("connected", node, last.at_us, sign.at_us):
+    if sign.name == "other-cluster" and _keeps_other_cluster(history, node, last.at_us, sign.at_us):
         return False
     return sign.start_us > last.end_us + SAME_TROUBLE
+
+
+def _keeps_other_cluster(history: ClusterHistory, node: str, from_us: int, to_us: int) -> bool:
+    """Return whether nobody reaches the node in this time, and no node gets new data, which can have another ID."""
+    for start in history.all("started", start_us=from_us, end_us=to_us):
+        # A restored node that has never had a leader looks restored at each start.
+        before = history.last("started", start.node, end_us=start.at_us - 1)
+        if start.has_no_data or (start.restored and not (before and before.restored)):
+            return False
+    return not history.about("connected", node, from_us, to_us)
 
 
 def _repeats(before: Case, kind: str, sign: Sign) -> bool:

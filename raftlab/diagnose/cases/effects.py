@@ -40,9 +40,7 @@ def without_effects(found: list[Case]) -> list[Case]:
     found = [it for it in found if not (_ends_for_a_restore(it) or _sends_to_a_blocked_node(it))]
     found = _merge_later_outages(found)
     removals = [it for it in found if it.kind == "needed-voter-removed" and it.is_back]
-    found = [
-        it for it in found if it.stops.still_down or not any(_majority_was_already_lost(it, one) for one in removals)
-    ]
+    found = [it for it in found if not _is_covered_by_a_removal(it, removals)]
     # This filter comes last, because a dropped case must not add its effect to a pause or a slow disk.
     stalls = [it for it in found if it.kind in (*kinds_with("pause"), "slow-disk")]
     kept = []
@@ -117,6 +115,12 @@ def _majority_was_already_lost(case: Case, outage: Case) -> bool:
     """Return whether stops only seem to cost the majority: no node has won since an earlier outage began."""
     is_later = case.kind == "majority-lost" and outage.start_us < case.start_us
     return is_later and not case.history.first("new-leader", ANY_NODE, outage.start_us, case.start_us)
+
+
+def _is_covered_by_a_removal(case: Case, removals: list[Case]) -> bool:
+    """Return whether nodes stop and restart, all while a removal keeps the cluster without a majority."""
+    longer = (it for it in removals if case.end_us <= it.end_us)
+    return any(_majority_was_already_lost(case, it) for it in longer) and not case.stops.still_down
 
 
 def _stalls_behind(search: Case, stalls: list[Case]) -> list[Case]:

@@ -16,16 +16,25 @@ def add_end_of_alarm(case: Case) -> None:
     lasts = {history.clusters.of(it.node, it.at_us): it for it in case.signs}  # Each cluster has its own alarm.
     ends = [history.end_of_alarm(it) for it in lasts.values()]
     if case.mark("back", max(filter(None, ends), key=lambda it: it.at_us) if all(ends) else None):
-        # A node can log an error just after the removal, for a request that came before it.
-        case.mark("removed", history.first("alarm-removed", start_us=case.start_us, end_us=case.last.at_us - SLACK))
+        _add_return_of_alarm(case)
+    elif removed := history.last("alarm-removed", start_us=case.start_us):
+        case.mark("removed", removed)
+        case.mark("last", history.first(case.first.name, removed.node, removed.at_us + 1))  # Show how soon it returns.
     else:
-        case.mark("removed", history.last("alarm-removed", start_us=case.start_us))
-        if not case.has("removed"):
-            case.mark("start_in_alarm", history.last("started", start_us=case.start_us) or _earlier_restart(case))
-            case.mark("defragmented", history.last("defragmented", start_us=case.start_us))
-    if removed := case.marks.get("removed"):  # Show how soon the alarm returns.
-        case.mark("last", history.first(case.first.name, removed.node, removed.at_us + 1))
+        case.mark("start_in_alarm", history.last("started", start_us=case.start_us) or _earlier_restart(case))
+        case.mark("defragmented", history.last("defragmented", start_us=case.start_us))
     case.end_us = case.marks["back"].at_us if case.is_back else history.end_us
+
+
+def _add_return_of_alarm(case: Case) -> None:
+    """Add the first removal after which the same process logs the alarm again. A new process repeats old alarms."""
+    history = case.history
+    for removed in history.all("alarm-removed", start_us=case.start_us, end_us=case.last.at_us):
+        # A node can log an error just after the removal, for a request that came before it.
+        again = history.first(case.first.name, removed.node, removed.at_us + SLACK, case.last.at_us)
+        if again and not history.first("started", removed.node, removed.at_us, again.at_us):
+            case.marks |= {"removed": removed, "last": again}
+            return
 
 
 def _earlier_restart(case: Case) -> Sign | None:

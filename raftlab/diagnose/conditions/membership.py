@@ -83,6 +83,8 @@ def find_silent_new_voter(case: Case) -> bool:
     case.membership.also_silent = [it for it in silent if it in old]
     if len(new) != 1 or history.about("connected", new[0], added.at_us, case.start_us):
         return False
+    if any(it.peer == case.node for it in history.all("follows", new[0], added.at_us, case.start_us)):
+        return False  # The leader's file can lack the connection.
     if (before := history.last("voters", case.node, end_us=added.at_us - 1)) and new[0] in before.learners:
         return False  # etcd promotes only a learner that answers.
     case.election.reached, case.election.needed = len(set(case.voters).difference(silent)), majority(len(case.voters))

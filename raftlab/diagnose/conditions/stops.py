@@ -83,12 +83,9 @@ def find_time_without_majority(case: Case) -> bool:
     downs = history.down_at(case.voters, case.start_us)
     if len(case.voters) < 2 or case.node not in case.voters or len(case.voters) - len(downs) >= case.majority:
         return False
-    if (
-        len(downs) == 1
-        and never_answered(history, case.node)
-        and history.first("lost-majority", start_us=case.start_us - REPORT_DELAY)
-    ):
-        return False  # This voter has never joined, so its failed start changes nothing. Adding it cost the majority.
+    never_joined = never_answered(history, case.node) and not history.first("follows", case.node)
+    if never_joined and len(downs) == 1 and history.first("lost-majority", start_us=case.start_us - REPORT_DELAY):
+        return False  # Its failed start changes nothing. The cluster lost its majority when somebody added this voter.
     needed = _until_a_majority_runs(case)
     start = _start_with_other_voters(case, needed.end_us)
     case.end_us = start.at_us if start else needed.end_us

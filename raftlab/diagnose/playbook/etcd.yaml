@@ -611,7 +611,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         text: "{?is_damaged_alone}If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver."
     - text: "{?!wal}After the repair, check that your newest keys exist. Also check the oldest keys that no client has changed."
       reason: A node that has lost its database can run again, and still lack old keys. This can happen if the cluster was once restored from a snapshot.
-    - text: "{?!has_certain_rebuild}Run `journalctl -k` on the <together:machine|machines> of {together}, and look for disk errors."
+    - text: "{?!checks_disks_first}Run `journalctl -k` on the <together:machine|machines> of {together}, and look for disk errors."
       reason: "{?behind}Find out whether a person or a cleanup job deleted or replaced `member/snap/db`. Otherwise this can happen again."
   spare-file-gone:
     - text: "{?!back}Check that {node} still has its `.wal` files. If they are there, start {node} with its old data."
@@ -1175,7 +1175,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?cannot_commit}Check whether {node} or another node really uses {stored_url}. If so, write `NAME={stored_url}` in {node}'s `--initial-cluster`. NAME is the node with this address. Then start {node}."
       reason: "If this is {node}'s own address, also put it into `--initial-advertise-peer-urls` and `--listen-peer-urls`."
     - text: "{?cannot_commit}{?!is_second_voter}If {stored_url} has a typing mistake, first start each other voter that is down. With a majority, `etcdctl member update` can correct the address. Rebuild the cluster only if you can't get a majority."
-    - text: "{?cannot_commit}{?is_second_voter}If no node can ever use {stored_url}, for example because of a typing mistake, rebuild the cluster without {node}. The steps for a rebuild are under “Also found”. Do them now, but skip the step that starts {node}."
+    - text: "{?cannot_commit}{?is_second_voter}If no node can ever use {stored_url}, for example because of a typing mistake, rebuild the cluster without {node}. The steps for a rebuild are under “Also found”. Do them now. There, begin with the step that says “rebuild”."
       purpose: drop-new-voter
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
     - &copy-urls

@@ -128,7 +128,7 @@ class DataFacts:
         return [] if is_majority({*self._voters} - damaged, self._voters) else sorted(damaged & {*self._voters})
 
     @property
-    def has_certain_rebuild(self) -> bool:
+    def checks_disks_first(self) -> bool:
         """The advice rebuilds the cluster without the nodes in `too_damaged`, and checks their disks first."""
         return self.can_need_rebuild and bool(self.too_damaged)
 

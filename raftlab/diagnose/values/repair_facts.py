@@ -158,6 +158,15 @@ class RepairFacts:
         """The node for a connection test: a voter that didn't answer, or else the node."""
         return self._case.election.silent_node or self._case.node
 
+    @property
+    def _url_that_others_use(self) -> str:
+        """The peer URL that the cluster has stored for the node. A new flag doesn't change this URL."""
+        starts = self._history.all("started", self._case.node)
+        if not (self.changed_url and starts) or any(it.restored or it.has_no_data for it in starts[1:]):
+            return self.peer_url
+        urls = self._history.settings("initial-advertise-peer-urls", self._case.node, starts[0].at_us + SLACK)
+        return urls[-1].logged.value if urls else self.peer_url
+
     @cached_property
     def _raft_address(self) -> _Address:
         """The address of `tested`: from its name, from a failed connection, or from its peer URL."""
@@ -167,15 +176,7 @@ class RepairFacts:
         failed = (it for it in signs if it.name == "unreachable" and it.peer == node)
         # In these errors, the last address belongs to the other end.
         errors = (re.search(r"(?:dial|read) tcp (?:\S+->)?(\S+):", it.logged.error) for it in failed)
-        url = self.peer_url if node == case.node else ""
-        if (
-            url
-            and self.changed_url
-            and not any(it.restored or it.has_no_data for it in history.all("started", node)[1:])
-        ):
-            url = history.settings("initial-advertise-peer-urls", node)[
-                0
-            ].logged.value  # The others still use this URL.
+        url = self._url_that_others_use if node == case.node else ""
         if not url and not history.about("address-updated", node):
             url = history.peer_urls.get(node, "")
         for address in chain([node], (it[1] for it in errors if it), [url.partition("//")[2]]):

@@ -114,22 +114,30 @@ def old_configs(streams: Sequence[Sequence[Fact]]) -> set[Fact]:
     The node can find its leader before the last of these lines. So `member.booting` ends too early.
     """
     found: set[Fact] = set()
-    for facts in streams:
-        starts: list[tuple[bool, list[Fact]]] = []  # whether a start is forced, and its lines with voters
-        is_forced = False
-        for fact in facts:
-            is_forced |= fact.form == "note" and fact.text == FORCED_START
-            if fact.form == "new_raft":
-                starts.append((is_forced, []))
-                is_forced = False
-            elif fact.form == "config" and starts and "voters=()" not in fact.args[0]:
-                starts[-1][1].append(fact)
-        for is_forced, lines in starts:
-            read = [it for it in lines if it.at_us - lines[0].at_us <= _LONGEST_START_US]
-            while is_forced and read[1:] and len(read[-1].args[0]) < len(read[-2].args[0]):
-                read.pop()  # `--force-new-cluster` removes the other nodes now, so these shorter lists are new.
-            found.update(read[:-1])
+    for is_forced, lines in (start for facts in streams for start in _starts(facts)):
+        read = [it for it in lines if it.at_us - lines[0].at_us <= _LONGEST_START_US]
+        while is_forced and read[1:] and _listed_ids(read[-1]) < _listed_ids(read[-2]):
+            read.pop()  # `--force-new-cluster` removes the other nodes now, so these shorter lists are new.
+        found.update(read[:-1])
     return found
+
+
+def _starts(facts: Sequence[Fact]) -> list[tuple[bool, list[Fact]]]:
+    """Return for each start of a node whether it is forced, and its lines that list voters."""
+    starts: list[tuple[bool, list[Fact]]] = []
+    is_forced = False
+    for fact in facts:
+        is_forced |= fact.form == "note" and fact.text == FORCED_START
+        if fact.form == "new_raft":
+            starts.append((is_forced, []))
+            is_forced = False
+        elif fact.form == "config" and starts and "voters=()" not in fact.args[0]:
+            starts[-1][1].append(fact)
+    return starts
+
+
+def _listed_ids(config_line: Fact) -> set[str]:
+    return set(re.findall(r"\d+", config_line.args[0]))
 
 
 def _names(builder: Builder, member: Member, numbers: str) -> tuple[str, ...]:

@@ -18,7 +18,7 @@ from raftlab.view.space_time.order import Relation
 _RELATION_WORDS: Final = {
     Relation.HERE: tr("▸ here"), Relation.CAUSE: tr("▲ cause"), Relation.CONSEQUENCE: tr("▼ effect"),
     Relation.BEFORE: tr("△▽ before, after"), Relation.AFTER: tr("△▽ before, after"),
-    Relation.CONCURRENT: tr("∥○ no known cause or effect of ▸"),
+    Relation.CONCURRENT: tr("∥○ seems independent of ▸"),
 }  # fmt: skip
 _EVENT: Final = tr("●• on a line: event")
 _MARK_WORDS: Final = {

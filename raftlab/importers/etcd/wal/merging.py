@@ -120,7 +120,7 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
     elif len(nodes) < len(_real_nodes(database, wals) | _changed_nodes(database, wals)):
         notes.append(
             tr(
-                "raftlab hasn't read the WAL of each node, so the list can lack writes. "
+                "the WAL of at least one node is missing, so the list can lack writes. "
                 "If another WAL still exists, add its DIR"
             )
         )
