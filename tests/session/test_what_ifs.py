@@ -472,6 +472,18 @@ def test_the_labels_of_removed_nodes_do_not_blink_before_the_leader_steps_down()
             "1 / > > > x",
             "n2's vote requests never reached n1. So n2 won't win term 2.",
         ),
+        (
+            "joint-consensus",
+            "No. Only 1 of 3",
+            "4 / enter w > > >",
+            "n3 also needs a majority of the new voters. n2 isn't one of them.",
+        ),
+        (
+            "joint-consensus",
+            "No. Only 1 of 3",
+            "4 / enter w > > > x",
+            "n3 and n4 won't win term 2: too many voters have newer logs.",
+        ),
     ],
 )
 def test_the_reason_of_a_what_if_fits_the_events(name: str, caption: str, keys: str, reason: str) -> None:
@@ -621,7 +633,7 @@ def test_the_summaries_of_check_quorum_have_the_measured_times_of_both_runs() ->
 def test_the_last_step_of_a_scenario_offers_the_run_without_its_rule(
     name: str, caption: str, keys: str, is_offered: bool
 ) -> None:
-    assert (("o", "rule off") in presenter_after(name, caption, keys).view().keys) == is_offered
+    assert (("o", "switch the rule off") in presenter_after(name, caption, keys).view().keys) == is_offered
 
 
 def test_a_transfer_shows_no_count_of_a_majority_while_it_waits_for_the_chosen_node() -> None:

@@ -57,7 +57,7 @@ _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the netwo
 _TRY_COMMAND: Final = tr("During the vote, press w to try the highlighted command.")
 _LABEL_AFTER_FAILURE: Final = tr("We have started again. This picture shows the lesson's own solution.")
 _LABEL_AFTER_SUCCESS: Final = tr("Your try was right. This picture shows the lesson's own solution.")
-_RULE_OFF: Final = ("o", tr("rule off"))
+_RULE_OFF: Final = ("o", tr("switch the rule off"))
 _WHAT_IF: Final = ("?", tr("keys for a what-if"))
 
 
@@ -252,7 +252,7 @@ class Story(Layer):
         if presenter.part_with_rule:
             hints = (("o", tr("rule on")), *hints)
         elif presenter.part.without is not None:
-            hints = (_RULE_OFF, *hints)
+            hints = (("o", tr("rule off")), *hints)  # The help has no room for a longer label.
         if not presenter.offers.can_act():
             return LectureScreen(self.scene(), keys=hints, message=_ONLY_WATCH)
         commands = (it for it in (*COMMAND_HINTS.values(), UNDO) if player.lane.can_fork or it not in (ELECT, UNDO))

@@ -28,6 +28,10 @@ _SPLIT: Final = {
     "new": tr("Each candidate has votes from {yes} of {total} new voters. That is too few."),
 }
 """These sentences describe a split vote. In joint consensus, the key says in which list the votes are too few."""
+_ALSO_NEEDS: Final = {
+    "old": tr("{node} also needs a majority of the old voters."),
+    "new": tr("{node} also needs a majority of the new voters."),
+}
 _LOST: Final = {
     "": (tr("{node} has only {yes} of {total} votes."), tr("It needs {need} votes.")),
     "old": (
@@ -114,7 +118,7 @@ def add_split_vote(walk: Walk, group: list[Election]) -> None:
 
     last_vote = max(start, *(it.last_vote for it in group))
     if text := _who_votes(group):
-        draft = Draft(text, tr("Each node votes only once in a term."))
+        draft = Draft(text, _votes_from_other_list(group) or tr("Each node votes only once in a term."))
         first.note(walk, SplitVote("elect.pair", *walk.at(last_vote), votes_by_candidate=votes, draft=draft))
 
     no, behind = _refused_for_logs(group)
@@ -152,6 +156,17 @@ def _who_votes(group: list[Election]) -> str:
         for name, yes in with_votes
     )
     return sentences(*texts)
+
+
+def _votes_from_other_list(group: list[Election]) -> str:
+    """In joint consensus, say so if a candidate gets no vote from the list that it needs most. Otherwise return ""."""
+    for it in [one for one in group if len(one.yes) > 1][:_NAMED_RIVALS]:
+        voters, title = it.yes[1:], weakest(it.config, it.yes)[2]
+        if title and set(voters).isdisjoint(dict(groups(it.config))[title]):
+            nodes = list_or_count(voters)
+            others = tr_count("{nodes} isn't one of them.", "{nodes} aren't among them.", len(voters), nodes=nodes)
+            return sentences(_ALSO_NEEDS[title].format(node=it.node), others)
+    return ""
 
 
 def _refused_for_logs(group: list[Election]) -> tuple[list[Refusal], list[str]]:

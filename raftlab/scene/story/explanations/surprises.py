@@ -143,12 +143,22 @@ def _lost_requests(timeline: Timeline, action: int) -> str:
     if not cut:
         return ""
     term = max(losers[node] for node, _ in cut)
-    names = sorted({node for node, _ in cut if losers[node] == term})
+    rivals = sorted({node for node, _ in cut if losers[node] == term})
+    names = [it for it in rivals if _is_log_new_enough(cluster, it)]
+    if not names:  # These candidates would also lose if all their requests had arrived.
+        return tr("{nodes} won't win term {term}: too many voters have newer logs.", nodes=listed(rivals), term=term)
     cause = tr("Some vote requests never arrived.")
     if len(names) == 1:
         nodes = list_or_count([to for node, to in cut if node in names], _NAMED_NODES)
         cause = tr("{node}'s vote requests never reached {nodes}.", node=names[0], nodes=nodes)
     return sentences(cause, tr("So {nodes} won't win term {term}.", nodes=listed(names), term=term))
+
+
+def _is_log_new_enough(cluster: Cluster, candidate: str) -> bool:
+    """Return whether the nodes whose logs aren't newer than the candidate's log are a majority."""
+    ends = {name: (it.log.last_term, it.log.last_index) for name, it in cluster.nodes.items()}
+    config = config_of(cluster, candidate)
+    return is_quorum(config, [it for it in voters_of(config) if ends.get(it, (0, 0)) <= ends[candidate]])
 
 
 def _request_after_restart(before: Cluster, after: Cluster) -> str:
