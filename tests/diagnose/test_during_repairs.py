@@ -644,3 +644,13 @@ def test_a_flag_that_only_writes_out_the_default_quota_is_no_change(tmp_path: Pa
         (tmp_path / file.stem).write_text(text)
 
     assert "lower limit" not in as_text(diagnosed(tmp_path), 900)
+
+
+def test_after_a_restart_with_a_higher_quota_the_advice_first_removes_the_alarm(tmp_path: Path) -> None:
+    for file in (OUTAGES.parent / "during-repairs" / "alarm-and-same-quota").iterdir():
+        first_run, start, rest = gzip.decompress(file.read_bytes()).decode().rpartition("Running: ")
+        (tmp_path / file.stem).write_text(
+            first_run + start + (rest.replace("4000000", "9000000") if first_run.count("\n") > 9 else rest)
+        )
+
+    assert "first: If you have already raised each node's limit" in as_text(diagnosed(tmp_path), 900)

@@ -560,3 +560,12 @@ def test_the_terms_below_the_heading_entry_have_their_own_label() -> None:
 
     assert labels.split() == ["node", "↑", "↑", "term"]
     assert [above for above, it in zip(row, labels, strict=False) if it == "↑"] == ["g", "0"]
+
+
+@pytest.mark.parametrize("height", [8, 13, 20])
+def test_empty_logs_fit_each_narrow_picture(height: int) -> None:
+    voters = tuple(f"n{it}" for it in range(1, 6))
+    picture = Picture(tuple(map(Row, voters)), bars=(Bar("n1", voters, ("n1",)),))
+
+    for width in range(30, 70):
+        assert CellDrawing(width, height, DARK).draw(still(picture)).lines()

@@ -335,3 +335,11 @@ async def test_the_legend_has_each_sign_and_no_label_is_cut(size: tuple[int, int
             signs = {it for it in drawn if not (it.isascii() or "\u2800" <= it <= "\u28ff" or it in "◂→")}
             assert signs - set(legend) == set()
             assert any(row.startswith("▸") for row in rows(pane))
+
+
+async def test_the_legend_explains_a_stored_entry() -> None:
+    timeline = recorded()
+    async with diagram(140, 40) as (pane, _):
+        pane.show(timeline, timeline.postings("EntryAppended")[-1])
+
+        assert "+8 stores entry 8" in "".join(rows(pane))

@@ -82,7 +82,7 @@ def filled(advice: Action, values: dict[str, Any]) -> Action:
         begins_certain_rebuild=advice.begins_certain_rebuild,
         if_certain=fill(advice.if_certain, values),
         mentions=shown_values(advice.text, values),
-        placeholder_notes=tuple(fill(it, values) for it in _placeholder_notes(advice.command, words)),
+        placeholder_notes=tuple(fill(it, values) for it in _placeholder_notes(advice, words)),
     )
 
 
@@ -92,11 +92,11 @@ def _nodes_in(values: dict[str, Any], keys: Iterable[str]) -> tuple[str, ...]:
     return tuple(node for it in found for node in ([it] if isinstance(it, str) else it))
 
 
-def _placeholder_notes(command: str, words: dict[str, Any]) -> list[str]:
+def _placeholder_notes(advice: Action, words: dict[str, Any]) -> list[str]:
     """Return a sentence for each placeholder that is left in a command after `words` are filled in."""
-    found = re.findall(r"\{(\w+)\}|([A-Z][A-Z_]+)", command)
+    found = re.findall(r"\{(\w+)\}|([A-Z][A-Z_]+)", advice.command)
     names = dict.fromkeys(name or str(words.get(key)) for key, name in found)
-    return [_PLACEHOLDERS[it] for it in names if it in _PLACEHOLDERS]
+    return [_PLACEHOLDERS[it] for it in names if it in _PLACEHOLDERS and f"Here, {it} is " not in advice.reason]
 
 
 def with_placeholder_notes(finding: Finding) -> Finding:

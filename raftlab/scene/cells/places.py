@@ -196,7 +196,7 @@ def _squeeze(picture: Picture, for_entries: int, usual_width: int, *, is_flat: b
     plans = [(max(1, len(picture.columns)), tight_width)]  # The best plans show all entries.
     if picture.names_terms and tight_width < _NAMED_TERM:
         plans.insert(0, (plans[0][0], _NAMED_TERM))
-        if is_flat and picture.columns[0] > 1:  # The log's start is hidden anyway. "t2 x=1" matters more.
+        if is_flat and picture.columns[:1] > (1,):  # The log's start is hidden anyway. "t2 x=1" matters more.
             plans.insert(1, (plans[0][0] - 1, _NAMED_TERM))
     if picture.longest >= usual_width:
         effects = (it.effects[-1] for row in picture.rows for it in row.log if it.effects)

@@ -29,7 +29,7 @@ _MARK_WORDS: Final = {
 _ARROW_WORDS: Final = {"✕": tr("✕ lost"), "?": tr("? sender or receiver unknown")}
 _LABEL_WORDS: Final = {
     HEART: tr("♥ heartbeat"), "AE ": "AE AppendEntries",  # not translated
-    r"[●•○] \+\d": tr("+8 stores entry 8"),
+    r" \+\d": tr("+8 stores entry 8"),
 }  # fmt: skip
 """Each key is a regular expression that finds this label in the diagram."""
 
