@@ -67,7 +67,8 @@ def _cut_wal_warning(history: ClusterHistory) -> str:
     """Return a sentence with the etcd nodes that have cut off the damaged end of their WAL."""
     text = tr(
         "{nodes} found a damaged record in the Raft log on disk, and dropped the log from this record on. "
-        "After a power failure, this is usually harmless. But a faulty disk can lose confirmed writes in this way. "
+        "After a power failure or a failed write, this is usually harmless. "
+        "But a faulty disk can lose confirmed writes in this way. "
         "etcd keeps the old file, with the ending `.broken`."
     )
     return fill(text, {"nodes": sorted({it.node for it in history.all("wal-repaired")})})

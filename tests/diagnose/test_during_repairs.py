@@ -47,6 +47,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "learner-starts-as-new", "removed-while-another-is-down", "upgrade-then-silent-node" (only the file of n1),
 "new-address-then-all-killed-34", "renewed-after-restarts", "wrong-cluster-across-a-gap", "alarm-and-same-quota",
 "typo-then-restored", "typo-restored-and-added", "locked-at-another-address", "two-moved-with-a-leader",
+"added-voter-then-leader-returns", "removed-and-added-again",
 "all-quotas-lowered", "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
@@ -120,6 +121,8 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("typo-restored-and-added", "At 16:33:58, the cluster has a leader again", "adds ef3165"),
         ("locked-at-another-address", "nc -vz 127.97.13.2 2380", "nc -vz 127.97.13.12"),
         ("two-moved-with-a-leader", "n1 probably still has a majority", "no proof"),
+        ("added-voter-then-leader-returns", "Also found: Leader n2 probably crashed", "If n2 was running"),
+        ("removed-and-added-again", "Somebody has added n2 again", "If somebody has already added"),
         ("full-and-one-down", "5. If n3 is still down, start it", "5. Shrink"),
         ("copy-of-the-leader", "can't tell whether n2 still has a majority", "with a majority"),
         ("last-containers-two-wiped", "n2 and n3 started without their data and formed a", "whether the cluster is"),

@@ -10,7 +10,8 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
-from raftlab.importers.etcd.database import Database, read_database
+from raftlab.core.errors import RaftlabError
+from raftlab.importers.etcd.database import Database, read_database, read_keys
 from raftlab.importers.etcd.wal.merging import read_writes
 from tests.importers.wals import Writer, number, octets
 
@@ -294,3 +295,12 @@ def test_a_user_can_come_from_a_certificate(auth: bytes | None, is_comment: bool
         written(tmp_path, meta(8, 2), meta(9, 2), buckets(1, auth=auth))
 
     assert [it.needs_rights for it in read_writes([tmp_path], None)[0]] == [is_comment]
+
+
+def test_a_failed_first_start_leaves_an_empty_database_and_no_damaged_one(tmp_path: Path) -> None:
+    def with_only_meta(facts: dict[bytes, bytes]) -> Path:
+        return written(tmp_path, meta(8, 2), meta(9, 2), leaf({b"meta": bytes(16) + leaf(facts)}))
+
+    assert read_keys(with_only_meta({})).existing == 0
+    with pytest.raises(RaftlabError, match="damaged"):
+        read_keys(with_only_meta({b"consistent_index": struct.pack(">Q", 9)}))

@@ -109,6 +109,8 @@ def _is_only_a_restart(case: Case, other: Case) -> bool:
         return False
     if not case.is_back:  # The node stays down, but `other` already reports this.
         return case.node in other.membership.also_silent or (other.kind == "no-majority" and _lasts(other))
+    if other.marks.get("leader_down") is case.first:
+        return True  # Without the added voter, the other nodes could have replaced this leader.
     is_planned = case.kind != "killed"
     return (
         is_planned or _lasts(other) or other.kind == "first-request-fails" or case.node in other.membership.also_silent

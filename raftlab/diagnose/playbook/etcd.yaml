@@ -986,7 +986,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   trusts-nobody: &certificates
     - text: Check the certificate, the CA file and the clock of every node.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
-      reason: A certificate must list the node's address. The certificate must also allow both server and client authentication.
+      reason: A certificate's `issuer` must be a CA that the other nodes have in their CA files. The certificate must list the node's address. It must also allow both server and client authentication.
     - text: "{?unknown_ca}If an intermediate CA signed the certificate, add that CA's certificate to the end of the certificate file."
     - text: "{?!unlisted}This step is only for a change of the CA. Does a cut-off node already use a certificate from the new CA? If its old certificate is still valid, give the node this certificate and its key again. Return to the new certificate after the next step."
     - text: "{?!unlisted}If you are changing the CA, put the old CA and the new CA into the CA file of every node. When all nodes are running, restart them one by one. Begin with the nodes that are cut off, and restart the leader last. After each restart, wait until this node is healthy. If it runs but is still unhealthy after 30 s, go on."

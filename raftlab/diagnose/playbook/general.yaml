@@ -51,7 +51,8 @@ advice:
       starts: [down]
       reason: "A restart of {node} doesn't help, because {node} is no longer a voter. If the data of {down} is lost for ever, stop all nodes, and copy their data to a safe place. Then rebuild the cluster from the voter with the newest data. This data can be newer than your backup."
     - text: "{?!back}If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
-    - text: "{?back}If somebody has already added {node} again, keep its data. Otherwise, if you still need {node}, add it with an empty data directory."
+    - text: "{?back}{?has_returned}Somebody has added {node} again. Check that all nodes are healthy."
+    - text: "{?back}{?!has_returned}If somebody has already added {node} again, keep its data. Otherwise, if you still need {node}, add it with an empty data directory."
   repeated-transfers:
     - text: Find the script or the person that asks for these transfers. Make sure that these requests end.
     - text: "Before the next transfer, check that {peer} is running and has the leader's newest entries."
@@ -167,7 +168,7 @@ advice:
       text: "{?!back}{silent_node} didn't answer. If it is running and not paused, test the connection from {node} to {silent_node}."
       command: *connect
       reason: "Run this command on the machine of {node}. Then test the other direction, and the connections to the other nodes."
-    - {<<: *test-silent, text: "{?back}If {silent_node} was running and not paused at that time, test the connection from {node} to {silent_node}."}
+    - {<<: *test-silent, text: "{?back}{?!leader_down}If {silent_node} was running and not paused at that time, test the connection from {node} to {silent_node}."}
     - {<<: *network, text: "{?!silent_node}Test the connections between {node} and the other nodes, in both directions."}
   unreachable: &unreachable
     - text: "{?tls}Compare the certificates and the TLS settings of both nodes."

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.core.model import UNKNOWN, is_etcd_id
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.changes import has_lowest_quota, never_answered
+from raftlab.diagnose.changes import has_lowest_quota, has_returned, never_answered
 from raftlab.diagnose.client_urls import usable_urls
 from raftlab.diagnose.ending.splits import has_left
 from raftlab.diagnose.evidence import Evidence
@@ -325,6 +325,11 @@ class RepairFacts:
         has_earlier_start = self._history.first("started", start.node, end_us=min(self._case.start_us, start.at_us - 1))
         is_logged = has_earlier_start and self._known.is_etcd_before(5) is False
         return not is_logged or bool(self._history.settings("quota-backend-bytes"))
+
+    @property
+    def has_returned(self) -> bool:
+        """Somebody has removed the node, and has added it again."""
+        return self._case.kind == "needed-voter-removed" and has_returned(self._history, self._case.node)
 
     # Other nodes at the end
 

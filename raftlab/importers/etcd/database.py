@@ -205,8 +205,10 @@ class _Pages:
 
     def named(self, name: bytes) -> Iterator[tuple[bytes, bytes]]:
         """Yield the keys and values of the bucket with this name."""
-        buckets = dict(self.items(self.root))  # A start that fails can leave a database without these buckets.
-        return self.bucket(buckets[name]) if buckets.keys() & {b"key", b"meta"} else iter(())
+        buckets = dict(self.items(self.root))
+        # A start that fails can leave a database without these buckets, or with only an empty bucket "meta".
+        is_new = b"key" not in buckets and not (b"meta" in buckets and any(self.bucket(buckets[b"meta"])))
+        return iter(()) if is_new else self.bucket(buckets[name])
 
     def bucket(self, value: bytes) -> Iterator[tuple[bytes, bytes]]:
         """Yield a bucket's keys and values. A small bucket has its page inside `value`."""
