@@ -341,7 +341,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         risk: "Risk: if a node has followed the leader of another cluster, its database can mix the data of both clusters. Choose such a database only if no other file has your keys. Keep all files."
     - text: "If that command shows no keys for a node that has `.wal` files, move the node's `member/snap` to another place. Run this node alone for 10 s, so that it makes a new database. Then repeat that command."
       wipes: true
-      reason: Do this only once for each node.
+      reason: etcd makes the new database from the WAL. If the node can't start, skip it. Do this only once for each node.
     - &restore-chosen
       - text: "If you have chosen a file, restore each node from it (DB in the command). For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage. Then start each restored node with `--data-dir NEW_DIR`."
         if_certain: "Restore each node from the file that you have chosen (DB in the command). For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage. Then start each restored node with `--data-dir NEW_DIR`."
@@ -372,8 +372,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: the script can overwrite a client's new value. So keep the clients stopped until the script has finished. `writes.sh` can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            Name one old directory of each node, even a damaged one: write `dir1 dir2 dir3` instead of OLD_DIR. If a node has used several directories with different data, repeat this step for each one, the oldest first. Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
-            Lines that begin with `#` don't run. But perhaps etcd has confirmed some of these writes. Remove the `#` before each command that you need. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
+            Name one old directory of each node, even a damaged one: write `dir1 dir2 dir3` instead of OLD_DIR. Does a node have several old directories with different data? Then do this whole step with its oldest directory, and again with each newer one. Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
+            Lines that begin with `#` don't run. But perhaps etcd has confirmed some of these writes. A comment says why raftlab isn't sure. If your clients need such a write, remove its `#`. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
         - &last-writes
           <<: *newer-writes
@@ -383,7 +383,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
           reason: |-
             Each WAL can have confirmed writes that no database has. During the outage, did a node run with `--force-new-cluster`, or with empty, older or restored data? If so, do this step once for each directory, and begin with the data of the original cluster. Otherwise write the old directories of all nodes instead of OLD_DIR: `dir1 dir2 dir3`. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
-            Lines that begin with `#` don't run. But perhaps etcd has confirmed some of these writes. Remove the `#` before each command that you need. If two clusters have changed the same key, only your clients know which value is right.
+            Lines that begin with `#` don't run. But perhaps etcd has confirmed some of these writes. A comment says why raftlab isn't sure. If your clients need such a write, remove its `#`. If two clusters have changed the same key, only your clients know which value is right.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
         - <<: *last-writes
           text: "If you have restored or added nodes, repeat the writes that only the old WALs have. Be careful with the WAL of {joins}: it can mix the writes of both clusters."
