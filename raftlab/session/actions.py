@@ -101,7 +101,7 @@ _KEY: Final = tr("type a name, such as “x”. {} gets the request")
 ACTIONS: Final = {
     "read": Action(
         tr("normal read"),
-        tr("A correct Raft never gives an old value."),
+        tr("In a correct Raft, this kind of read is never stale."),
         "read",
         lambda node, key: Read(key, node or None),
         tr("Which node should answer?"),

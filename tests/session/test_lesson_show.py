@@ -875,7 +875,7 @@ def test_a_commit_counts_even_if_the_only_node_that_knew_it_crashes_twice() -> N
 @pytest.mark.parametrize(
     ("step", "result"),
     [
-        ("take-the-lock", "`lock missing` is true (✓). `lock` becomes `bob`."),
+        ("take-the-lock", "`lock missing` is true. `lock` becomes `bob`."),
         ("token", "`token==1` is false (✗). Nothing changes."),
     ],
 )

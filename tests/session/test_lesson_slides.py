@@ -630,7 +630,7 @@ def test_a_solution_names_its_command_and_then_each_result() -> None:
 
     assert [(it.sentence, it.reason) for it in it.player.show.sheets[it.part.task.last_slide + 1 :][:3]] == [
         ("The answer is B. We will send `if x==1 then x=2` twice.", ""),
-        ("n1 commits entry 2.", "The condition `x==1` is true (✓). `x` becomes `2`."),
+        ("n1 commits entry 2.", "The condition `x==1` is true. `x` becomes `2`."),
         ("n1 commits entry 3.", "The condition `x==1` is false (✗). Nothing changes."),
     ]
 

@@ -82,7 +82,7 @@ def explain_results(timeline: Timeline, beats: list[Beat]) -> None:
 def _transaction_result(command: str, result: Result) -> str:
     """Say whether a transaction's condition is true, and which values change."""
     condition = command.removeprefix("if ").partition(" then ")[0]  # not translated
-    true, false = tr("The condition `{text}` is true (✓)."), tr("The condition `{text}` is false (✗).")
+    true, false = tr("The condition `{text}` is true."), tr("The condition `{text}` is false (✗).")
     text = true if result.outcome == "ok" else false
     return sentences(text.format(text=condition), _changes([result]))
 
