@@ -570,7 +570,7 @@ script:
     [
         ("clock-drift", "elect.again", ["n3 asks for votes again and again."] * 2),
         ("one-way-partition", "elect.again", ["n3 asks for votes again and again."]),
-        ("one-way-partition", "elect.many", ["In 2 s, the nodes elect a leader 3 more times."]),
+        ("one-way-partition", "elect.many", ["Within 2 s, the nodes elect a leader 3 more times."]),
         ("flapping-link", "link", ["Now 90% of the messages from n1 and n2 to n3 get lost."]),
         ("transfer-aborted", "log.catchup", ["n3 gets its 18 missing entries."]),
         ("figure-7", "elect.start", ["Node g asks the others for their votes."]),

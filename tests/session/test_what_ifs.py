@@ -482,7 +482,7 @@ def test_the_labels_of_removed_nodes_do_not_blink_before_the_leader_steps_down()
             "joint-consensus",
             "No. Only 1 of 3",
             "4 / enter w > > > x",
-            "n3 and n4 won't win term 2: too many voters have newer logs.",
+            "Too many voters have newer logs. So n3 and n4 can't win term 2.",
         ),
     ],
 )

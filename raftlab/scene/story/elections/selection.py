@@ -44,7 +44,7 @@ def _many_wins(last: ElectionResult, count: int, duration_us: int) -> ManyWins:
     """Return the beat for `count` wins. It has the picture of the `last` one."""
     seconds = max(1, round(duration_us / 1e6))
     draft = Draft(
-        tr("In {seconds} s, the nodes elect a leader {count} more times.", seconds=seconds, count=count),
+        tr("Within {seconds} s, the nodes elect a leader {count} more times.", seconds=seconds, count=count),
         tr("Each election raises the term, even a failed one. The term is {term} now.", term=last.term),
     )
     return ManyWins(

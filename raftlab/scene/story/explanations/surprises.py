@@ -146,7 +146,7 @@ def _lost_requests(timeline: Timeline, action: int) -> str:
     rivals = sorted({node for node, _ in cut if losers[node] == term})
     names = [it for it in rivals if _is_log_new_enough(cluster, it)]
     if not names:  # These candidates would also lose if all their requests had arrived.
-        return tr("{nodes} won't win term {term}: too many voters have newer logs.", nodes=listed(rivals), term=term)
+        return tr("Too many voters have newer logs. So {nodes} can't win term {term}.", nodes=listed(rivals), term=term)
     cause = tr("Some vote requests never arrived.")
     if len(names) == 1:
         nodes = list_or_count([to for node, to in cut if node in names], _NAMED_NODES)
