@@ -101,7 +101,7 @@ def tour() -> Iterator[str]:
     yield from _logs(lane)
     yield ""
     yield tr(
-        "If you don't redirect any output, `raftlab` opens its home screen in your terminal. "
+        "If you don't redirect any input or output, `raftlab` opens its home screen in your terminal. "
         "`raftlab learn why-logs` starts lesson 1."
     )
     yield tr("`raftlab show symmetric-partition` shows this run in a window. `raftlab --help` lists all commands.")

@@ -101,7 +101,7 @@ _KEY: Final = tr("type a name, such as “x”. {} gets the request")
 ACTIONS: Final = {
     "read": Action(
         tr("normal read"),
-        tr("In a correct Raft, this kind of read is never stale."),
+        tr("In a correct Raft, it is never stale."),
         "read",
         lambda node, key: Read(key, node or None),
         tr("Which node should answer?"),

@@ -96,7 +96,8 @@ def _placeholder_notes(advice: Action, words: dict[str, Any]) -> list[str]:
     """Return a sentence for each placeholder that is left in a command after `words` are filled in."""
     found = re.findall(r"\{(\w+)\}|([A-Z][A-Z_]+)", advice.command)
     names = dict.fromkeys(name or str(words.get(key)) for key, name in found)
-    return [_PLACEHOLDERS[it] for it in names if it in _PLACEHOLDERS and f"Here, {it} is " not in advice.reason]
+    explained = re.findall(r"Here, ([A-Z_]+) is ", advice.reason)  # not translated
+    return [_PLACEHOLDERS[it] for it in names if it in _PLACEHOLDERS and it not in explained]
 
 
 def with_placeholder_notes(finding: Finding) -> Finding:

@@ -27,13 +27,15 @@ def add_end_of_alarm(case: Case) -> None:
 
 
 def _add_return_of_alarm(case: Case) -> None:
-    """Add the first removal after which the same process logs the alarm again. A new process repeats old alarms."""
+    """Add the first removal after which the same node logs the alarm again."""
     history = case.history
     for removed in history.all("alarm-removed", start_us=case.start_us, end_us=case.last.at_us):
+        later = history.all(case.first.name, removed.node, removed.at_us + 1, case.last.at_us)
+        # After a start, a node logs its old alarms again.
+        new = [it for it in later if not history.last("started", it.node, it.at_us - SLACK, it.at_us)]
         # A node can log an error just after the removal, for a request that came before it.
-        again = history.first(case.first.name, removed.node, removed.at_us + SLACK, case.last.at_us)
-        if again and not history.first("started", removed.node, removed.at_us, again.at_us):
-            case.marks |= {"removed": removed, "last": again}
+        if new and new[-1].at_us >= removed.at_us + SLACK:
+            case.marks |= {"removed": removed, "last": new[0]}
             return
 
 

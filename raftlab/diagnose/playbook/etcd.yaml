@@ -341,7 +341,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         risk: "Risk: if a node has followed the leader of another cluster, its database can mix the data of both clusters. Choose such a database only if no other file has your keys. Keep all files."
     - text: "If that command shows no keys for a node that has `.wal` files, move the node's `member/snap` to another place. Run this node alone for 10 s, so that it makes a new database. Then repeat that command."
       wipes: true
-      reason: etcd makes the new database from the WAL. If the node can't start, skip it. Do this only once for each node.
+      reason: etcd makes the new database from the WAL. If the node can't start, put `member/snap` back, and go on with the next node. Do this only once for each node.
     - &restore-chosen
       - text: "If you have chosen a file, restore each node from it (DB in the command). For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage. Then start each restored node with `--data-dir NEW_DIR`."
         if_certain: "Restore each node from the file that you have chosen (DB in the command). For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage. Then start each restored node with `--data-dir NEW_DIR`."
@@ -372,7 +372,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: the script can overwrite a client's new value. So keep the clients stopped until the script has finished. `writes.sh` can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            Name one old directory of each node, even a damaged one: write `dir1 dir2 dir3` instead of OLD_DIR. Does a node have several old directories with different data? Then do this whole step with its oldest directory, and again with each newer one. Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
+            Name one old directory of each node, even a damaged one: write `dir1 dir2 dir3` instead of OLD_DIR. Does a node have several old directories with different data? Then name only the oldest ones. After the script has run, repeat this step with the newer ones. Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
             Lines that begin with `#` don't run. But perhaps etcd has confirmed some of these writes. A comment says why raftlab isn't sure. If your clients need such a write, remove its `#`. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
         - &last-writes
@@ -986,7 +986,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   trusts-nobody: &certificates
     - text: Check the certificate, the CA file and the clock of every node.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
-      reason: A certificate's `issuer` must be a CA that the other nodes have in their CA files. The certificate must list the node's address. It must also allow both server and client authentication.
+      reason: The other nodes must trust the certificate's `issuer`, or a CA that has signed this issuer. The certificate must list the node's address. It must also allow both server and client authentication.
     - text: "{?unknown_ca}If an intermediate CA signed the certificate, add that CA's certificate to the end of the certificate file."
     - text: "{?!unlisted}This step is only for a change of the CA. Does a cut-off node already use a certificate from the new CA? If its old certificate is still valid, give the node this certificate and its key again. Return to the new certificate after the next step."
     - text: "{?!unlisted}If you are changing the CA, put the old CA and the new CA into the CA file of every node. When all nodes are running, restart them one by one. Begin with the nodes that are cut off, and restart the leader last. After each restart, wait until this node is healthy. If it runs but is still unhealthy after 30 s, go on."
@@ -1175,7 +1175,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?cannot_commit}Check whether {node} or another node really uses {stored_url}. If so, write `NAME={stored_url}` in {node}'s `--initial-cluster`. NAME is the node with this address. Then start {node}."
       reason: "If this is {node}'s own address, also put it into `--initial-advertise-peer-urls` and `--listen-peer-urls`."
     - text: "{?cannot_commit}{?!is_second_voter}If {stored_url} has a typing mistake, first start each other voter that is down. With a majority, `etcdctl member update` can correct the address. Rebuild the cluster only if you can't get a majority."
-    - text: "{?cannot_commit}{?is_second_voter}If no node can ever use {stored_url}, for example because of a typing mistake, rebuild the cluster without {node}. The steps for a rebuild are under “Also found”. Do them now. There, begin with the step that says “rebuild”."
+    - text: "{?cannot_commit}{?is_second_voter}If no node can ever use {stored_url}, for example because of a typing mistake, rebuild the cluster without {node}. The steps for a rebuild are under “Also found”. Do them now: begin with the first step that says “rebuild”."
       purpose: drop-new-voter
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
     - &copy-urls

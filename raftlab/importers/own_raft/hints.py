@@ -83,7 +83,7 @@ def _kept_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
     text = stored("{node} moves to term {term} as a follower, but keeps its vote for {vote} from term {old_term}.")
     if state.vote == state.node:
         text = stored("{node} moves to term {term} as a follower, but keeps its vote for itself from term {old_term}.")
-    why = stored("This is probably the old vote, because the recording shows no election of {vote} in term {term}.")
+    why = stored("This is probably the old vote, because {vote} starts no election in term {term} of the recording.")
     advice = stored("Check that a node resets its vote when it sees a higher term.")
     return _bug(
         "kept-vote", recording, trace, state, text, why, advice, *_about_zero(recording), old_term=state.previous.term
