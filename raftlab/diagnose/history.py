@@ -12,7 +12,7 @@ from raftlab.core.model import original_name
 from raftlab.diagnose.clusters import Clusters, SeenCluster
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import EVER, MOMENT, SLACK
+from raftlab.diagnose.windows import EVER, MOMENT, SLACK, START_TIME
 from raftlab.language import stored
 from raftlab.trace import Timeline
 
@@ -216,6 +216,11 @@ class ClusterHistory:
         """Return the next event in which somebody removes an alarm in the cluster of this sign, or None."""
         ends = self.all("alarm-removed", start_us=sign.at_us)
         return next((it for it in ends if not self.clusters.differ(sign, it)), None)
+
+    def start_that_repeats(self, alarm: Sign) -> Sign | None:
+        """Return the node's start if the node then logs this alarm and its removal together, as for old entries."""
+        is_removed = self.first("alarm-removed", alarm.node, alarm.at_us, alarm.at_us + SLACK)
+        return self.last("started", alarm.node, alarm.at_us - START_TIME, alarm.at_us) if is_removed else None
 
     def end_of_pause(self, pause: Sign) -> Sign | None:
         """Return the event in which a paused node continues or crashes, or None."""

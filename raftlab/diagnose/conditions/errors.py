@@ -31,11 +31,10 @@ def _add_return_of_alarm(case: Case) -> None:
     history = case.history
     for removed in history.all("alarm-removed", start_us=case.start_us, end_us=case.last.at_us):
         later = history.all(case.first.name, removed.node, removed.at_us + 1, case.last.at_us)
-        # After a start, a node logs its old alarms again.
-        new = [it for it in later if not history.last("started", it.node, it.at_us - SLACK, it.at_us)]
-        # A node can log an error just after the removal, for a request that came before it.
-        if new and new[-1].at_us >= removed.at_us + SLACK:
-            case.marks |= {"removed": removed, "last": new[0]}
+        # Just after the removal, an error can be about an earlier request. But a line with an owner raises an alarm.
+        new = (it for it in later if it.logged.owner or it.at_us >= removed.at_us + SLACK)
+        if again := next((it for it in new if not history.start_that_repeats(it)), None):
+            case.marks |= {"removed": removed, "last": again}
             return
 
 

@@ -20,7 +20,7 @@ from raftlab.diagnose.inference.planned_ends import final_shutdown, misses_a_clu
 from raftlab.diagnose.inference.stops import downs, peer_is_down
 from raftlab.diagnose.inference.wipes import wipes, wipes_with_new_id
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import SLACK, START_TIME
+from raftlab.diagnose.windows import SLACK
 from raftlab.trace import Timeline
 
 
@@ -59,8 +59,7 @@ def _with_inferred_signs(history: ClusterHistory) -> ClusterHistory:
 
 def _is_old_alarm(history: ClusterHistory, alarm: Sign) -> bool:
     """Return whether a starting node only catches up with an alarm that somebody removed while the node was down."""
-    start = history.last("started", alarm.node, alarm.at_us - START_TIME, alarm.at_us)
-    if not (start and history.first("alarm-removed", alarm.node, alarm.at_us, alarm.at_us + SLACK)):
+    if not (start := history.start_that_repeats(alarm)):
         return False
     line = history.last("line", alarm.node, end_us=start.at_us - SLACK)
     return bool(line and history.first("alarm-removed", start_us=line.at_us + 1, end_us=start.at_us))

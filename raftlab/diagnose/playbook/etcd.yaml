@@ -372,7 +372,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: the script can overwrite a client's new value. So keep the clients stopped until the script has finished. `writes.sh` can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            Name one old directory of each node, even a damaged one: write `dir1 dir2 dir3` instead of OLD_DIR. Does a node have several old directories with different data? Then name only the oldest ones. After the script has run, repeat this step with the newer ones. Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
+            Name one old directory of each node, even a damaged one: write `dir1 dir2 dir3` instead of OLD_DIR. Does a node have several old directories with different data? Then name the oldest directory of each node, and run the script. Repeat this step with each newer directory. Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
             Lines that begin with `#` don't run. But perhaps etcd has confirmed some of these writes. A comment says why raftlab isn't sure. If your clients need such a write, remove its `#`. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
         - &last-writes
