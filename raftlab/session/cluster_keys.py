@@ -7,11 +7,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from raftlab.core.model import CRASHED
 from raftlab.language import tr, tr_as
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from raftlab.core.model import Cluster
     from raftlab.session.menus import Menus
 
 
@@ -80,3 +82,8 @@ CLUSTER_KEYS: Final = {
     ),
 }
 """The terminal lists the keys in this order. A narrow window leaves out the last ones."""
+
+
+def is_first_start(cluster: Cluster) -> bool:
+    """Return whether the key for a restart can only start a node that has never run. Its label then says "start"."""
+    return {it.never_ran for it in cluster.nodes.values() if it.status is CRASHED} == {True}

@@ -9,7 +9,7 @@ from textual.binding import Binding, BindingType
 from raftlab.language import tr, tr_as
 from raftlab.session.actions import ACTIONS
 from raftlab.session.changes import set_label
-from raftlab.session.cluster_keys import CLUSTER_KEYS
+from raftlab.session.cluster_keys import CLUSTER_KEYS, is_first_start
 from raftlab.tui.acting import Acting
 from raftlab.tui.keys import bindings_of, hidden, is_enabled, key_words, shown
 
@@ -131,6 +131,8 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
         if words == {"snapshot"} and is_crowded(screen):
             return tr_as("key", "snapshot")
         return labels[0] if len(labels) == 1 and not is_crowded(screen) else ""
+    if action == "open_menu('restart')" and is_first_start(screen.cluster()):
+        return tr_as("a program", "start")
     if action == "ask_for('set')":
         return set_label(play.step.parameters)
     if action == "do('solve')":

@@ -15,7 +15,7 @@ from raftlab.scene.picture import Row
 from raftlab.scene.scene import Scene
 from raftlab.session.actions import ACTIONS, present, why_not
 from raftlab.session.changes import set_label
-from raftlab.session.cluster_keys import CLUSTER_KEYS
+from raftlab.session.cluster_keys import CLUSTER_KEYS, is_first_start
 from raftlab.session.drafts import Cut, Membership
 from raftlab.session.menus import Menus, Question
 from raftlab.session.questions import Choice, Field, Writing
@@ -173,7 +173,8 @@ class Acting:
             row = CLUSTER_KEYS[name]
             if row.menu and any(map(self.offers, row.commands)):
                 resumes = name == "pause" and any(it.status is PAUSED for it in self.cluster().nodes.values())
-                yield row.key, tr("Let a node run again") if resumes else row.button, row.menu
+                label = tr("Start a node") if name == "restart" and is_first_start(self.cluster()) else row.button
+                yield row.key, tr("Let a node run again") if resumes else label, row.menu
         # Lesson texts name the keys of the terminal app. As in that app, `m` lists the actions that have no key.
         offered = [name for name, action in ACTIONS.items() if self.offers(action.word)]
         in_menu = [it for it in offered if it not in CLUSTER_KEYS or not self.has_own_keys()]
