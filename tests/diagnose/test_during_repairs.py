@@ -636,6 +636,32 @@ def test_the_advice_undoes_each_lowered_quota_even_if_the_old_values_differ(tmp_
     assert "undo it on n1, n2 and n3" in as_text(diagnosed(tmp_path), 900)
 
 
+def test_the_advice_for_the_lowest_quota_does_not_hide_another_lowered_quota(tmp_path: Path) -> None:
+    for file in (OUTAGES.parent / "during-repairs" / "all-quotas-lowered").iterdir():
+        new = b"8388608" if file.name.startswith("n1") else b"9000000"
+        (tmp_path / file.stem).write_bytes(gzip.decompress(file.read_bytes()).replace(b"8388608", new))
+
+    text = as_text(diagnosed(tmp_path), 900)
+
+    assert "Restart n1 with the same" in text
+    assert "undo it on n1, n2 and n3" in text
+
+
+def test_the_connection_test_ignores_the_url_of_a_failed_first_start(tmp_path: Path) -> None:
+    for file in (OUTAGES.parent / "during-repairs" / "locked-at-another-address").iterdir():
+        text = gzip.decompress(file.read_bytes()).decode()
+        failed = "".join(text.splitlines(keepends=True)[:6]) if file.name.startswith("n2") else ""
+        (tmp_path / file.stem).write_text(failed.replace("T16:35", "T16:30").replace(".13.2:", ".13.99:") + text)
+
+    assert "nc -vz 127.97.13.2 2380" in as_text(diagnosed(tmp_path), 900)
+
+
+def test_an_added_voter_keeps_its_finding_if_no_other_finding_tells_the_lost_majority() -> None:
+    files = (OUTAGES.parent / "during-repairs" / "typo-then-crash" / f"{it}.log.gz" for it in ("n1", "n2", "n4"))
+
+    assert "Also found: Somebody added a new node" in as_text(diagnosed(*files), 900)
+
+
 def test_a_flag_that_only_writes_out_the_default_quota_is_no_change(tmp_path: Path) -> None:
     for file in (OUTAGES.parent / "during-repairs" / "all-quotas-lowered").iterdir():
         text = gzip.decompress(file.read_bytes()).decode()

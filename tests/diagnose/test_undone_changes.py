@@ -61,3 +61,8 @@ def test_a_start_without_a_shutdown_gets_one_step(tmp_path: Path) -> None:
 )
 def test_a_quota_is_compared_with_its_default(old: str, new: str, is_higher: bool) -> None:
     assert Change(Sign("setting"), "new-flag", "a", "quota-backend-bytes", new, old).can_raise_a_limit == is_higher
+
+
+@pytest.mark.parametrize(("old", "new", "is_kept"), [("", str(2**31), True), ("-1", "8G", False)])
+def test_an_invalid_quota_is_not_the_same_as_no_limit(old: str, new: str, is_kept: bool) -> None:
+    assert Change(Sign("setting"), "new-flag", "a", "quota-backend-bytes", new, old).keeps_a_limit == is_kept
