@@ -95,9 +95,10 @@ def test_a_restored_node_lacks_the_keys_that_came_after_its_file(file: str, kept
 @pytest.mark.parametrize(
     ("step", "keys", "words"),
     [
-        (9, "", ["Thursday's backup Thursday 504", "Your shop writes", "Goal:"]),
-        (9, "r", ["n1's database (revision 501)"]),
-        (10, "", ["connection refused", "At its first start", "This lesson is done."]),
+        (8, "", ["voters learners", "The second problem", "member remove ID", "=existing", "almost all entries."]),
+        (10, "", ["Thursday's backup Thursday 504", "Your shop writes", "Goal:"]),
+        (10, "r", ["n1's database (revision 501)"]),
+        (11, "", ["connection refused", "at its first start", "This lesson is done."]),
     ],
 )
 async def test_the_last_steps_show_their_table_and_their_text_together(step: int, keys: str, words: list[str]) -> None:

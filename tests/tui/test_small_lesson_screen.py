@@ -563,6 +563,7 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
         ("tuning", 4, "", ["b back", "q quit"]),
         ("partial-partitions", 2, "", ["m hand over", "space play", "b back", "q quit"]),
         ("etcd-from-zero", 3, "", ["r start", "b back", "q quit"]),
+        ("etcd-from-zero", 6, "", ["c crash", "r start"]),
         ("a-real-outage", 4, "", ["←→ jump", "b back", "q quit"]),
         ("reads", 3, "", ["m read a value", "t retry", "b back", "q quit"]),
         ("odd-node-sizing", 7, "1 enter", ["s solution", "b back"]),

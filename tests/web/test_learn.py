@@ -32,6 +32,11 @@ def test_the_buttons_lead_through_a_lesson_and_to_the_next_one(name):
     assert learner.host.page.play.lesson.name == names[names.index(name) + 1]
 
 
+def test_the_button_says_start_if_the_node_has_never_run():
+    assert "Start a node" in at("etcd-from-zero", "recover").view.text
+    assert "Restart a node" in at("snapshots", "border").view.text
+
+
 def test_the_exam_ends_with_a_report():
     learner = Learner("final-exam")
     learner.finish_lesson()
