@@ -127,12 +127,12 @@ def _joined_effect(known: Evidence, groups: list[list[Case]], steps: list[ProofS
 
 
 def _example_time(known: Evidence, groups: list[list[Case]], time: str) -> str:
-    """Return a sentence about the logged trouble, or "" if the files have no times. `time` is the first step's."""
+    """Return a sentence about the logged trouble, or "" if it would add nothing. `time` is the first step's."""
     usual = _when_shown(known, [case.first.at_us for cases in groups for case in cases], repeats=True)
     if not usual:
         return ""
     if all(cases[-1].first.logged.fatal for cases in groups):  # "Several times" would sound like repeated crashes.
-        return tr("Each of these nodes logs an error.")
+        return ""
     if groups[0][-1].kind == "not-listening":  # Its headline names two things, so "this trouble" is unclear.
         return tr("Several connections fail, for example at {time}.", time=time)
     return usual

@@ -53,7 +53,9 @@ def how_all_ended(known: Evidence, cases: list[Case]) -> str:
     last = max(unreported or starts, key=lambda it: it.at_us, default=None)
     later = _later_starts(known, last, nodes) if last and nodes else ""
     if outcomes[-1].works_again:
-        return sentences(later, _proven_end(known, cases))
+        works_at = known.time(max(it.sign.at_us for it in outcomes if it.sign))
+        is_same_time = last and len(nodes) > 1 and known.time(known.history.began_us(last)) == works_at
+        return sentences("" if is_same_time else later, _proven_end(known, cases))
     has_ended = known.each_case_has_ended() or all(it.has("exits") and it.is_back and is_rebuilt(it) for it in cases)
     doubt = "" if has_ended else tr("raftlab can't tell whether that ended the trouble.")
     return sentences(later, _removal(known, cases[-1], starts[-1]), doubt)
@@ -94,7 +96,7 @@ def _later_starts(known: Evidence, last: Sign, nodes: Collection[str]) -> str:
     one = tr("Later, at {time}, {node} starts again.")
     if last.restored:
         one = tr("Later, at {time}, {node} starts from a restored snapshot.")
-    several = tr("Later, {nodes} start again. The last start is at {time}.")
+    several = tr("By {time}, {nodes} have started again.")
     values = {"node": last.node, "nodes": sorted(nodes), "time": known.time(known.history.began_us(last))}
     return fill(several if len(nodes) > 1 else one, values)
 

@@ -162,7 +162,8 @@ def _advice(diagnosis: Diagnosis, finding: Finding) -> tuple[str, Sequence[Actio
     if finding.repeats_advice(main):
         return tr("Follow the advice for the main finding."), ()
     has_work = any(not it.needs_nothing for it in finding.do_first)
-    return sentences(AFTER_MAIN, THEN) if has_work and finding.waits_for(main) else "", finding.do_first
+    waits = has_work and not diagnosis.is_over and finding.waits_for(main)
+    return sentences(AFTER_MAIN, THEN) if waits else "", finding.do_first
 
 
 def numbered(actions: Sequence[Action]) -> list[tuple[Action, str]]:

@@ -68,7 +68,7 @@ class Findings:
             bool(others) and tag("div.also", tag("b", tr("Also found")), tag("ul", others)),
         )
         link = tag("button", AFTER_MAIN, on_click=partial(self._choose, main))
-        to_main = finding.waits_for(main) and tag("p", link, " ", THEN)
+        to_main = not diagnosis.is_over and finding.waits_for(main) and tag("p", link, " ", THEN)
         copy = tag("button", tr("Copy the command"), data_copy=diagnosis.write_command)
         test = bool(diagnosis.write_test) and tag("p.muted.write-test", _words(diagnosis.write_test), " ", copy)
         advice = bool(finding.do_first) and _advice(*finding.do_first, to_main=to_main, over=next_step(diagnosis))
@@ -131,6 +131,7 @@ def command(text: str) -> Element:
 
 def _advice(*actions: Action, to_main: Child = None, over: str = "") -> Element:
     """Return the box of advice. The link `to_main`, or `over` after an outage has ended, replaces "Do this first"."""
+    needs_raftlab = next(filter(_needs_raftlab, actions), None)
 
     def how(action: Action) -> Child:
         return (
@@ -138,11 +139,12 @@ def _advice(*actions: Action, to_main: Child = None, over: str = "") -> Element:
             bool(action.risk) and tag("p", tag("b", _words(action.risk))),
             bool(action.command) and command(action.command),
             (tag("p.muted", _words(it)) for it in action.reason.splitlines()),
+            action is needs_raftlab and _how_to_install(),
         )
 
     def then(action: Action, number: str) -> Child:
         words = tag("b", number.rstrip()), " ", _words(action.text)
-        if action.command or action.risk:
+        if action.command or action.risk or action is needs_raftlab:
             return tag("p", words), how(action)
         return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 
@@ -150,18 +152,19 @@ def _advice(*actions: Action, to_main: Child = None, over: str = "") -> Element:
     label = over or number + ("" if first.needs_nothing else tr("Do this first"))
     above = to_main or (bool(label) and tag("p.muted", label))
     title = tag("h2", number if to_main or over else "", _words(first.text))
-    steps = tag("div.first-advice", above, title, how(first)), (then(*it) for it in later)
-    return tag("aside", steps, _how_to_install(actions))
+    return tag("aside", tag("div.first-advice", above, title, how(first)), (then(*it) for it in later))
 
 
-def _how_to_install(actions: tuple[Action, ...]) -> Child:
-    """Return a note on how to install raftlab, if the advice needs one of its commands."""
-    texts = (text for it in actions for text in (it.text, it.note, it.risk, it.command, it.reason))
+def _needs_raftlab(action: Action) -> bool:
+    return any(map(_NEEDS_RAFTLAB.search, (action.text, action.note, action.risk, action.command, action.reason)))
+
+
+def _how_to_install() -> Child:
     note = tr(
         "The command `raftlab etcd` runs in a terminal, not on this site. It needs Python 3.15 or newer. "
         "To install it, get a copy of raftlab's repository. Then run `pipx install .` in the folder of this copy."
     )
-    return any(map(_NEEDS_RAFTLAB.search, texts)) and tag("p.muted", _words(note))
+    return tag("p.muted", _words(note))
 
 
 def _words(text: str) -> Child:

@@ -455,7 +455,7 @@ def test_the_effect_names_each_later_start_and_the_removal_of_the_forced_node(tm
 
     effect = diagnosed(tmp_path / "x").findings[0].effect
 
-    assert "Later, b and c start again. The last start is at 02:01:31." in effect
+    assert "By 02:01:31, b and c have started again." in effect
     assert "At 02:01:39, somebody removes a from c's cluster." in effect
 
 

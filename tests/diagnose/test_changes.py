@@ -86,7 +86,7 @@ PLAIN = "20 a gets-error c HTTP response to HTTPS"
 @pytest.mark.parametrize(
     ("outage", "words", "is_said"),
     [
-        (f"{MOVES}; 10 {DAMAGED}", "a mistake: “c restarts with `--data-dir=y`", True),
+        (f"{MOVES}; 10 {DAMAGED}", "a mistake: c restarts with `--data-dir=y`", True),
         (f"{MOVES}; 10 c {EMPTY}", "found no data", False),
         (f"{MOVES}; 10 c {EMPTY}", "undo the change of `--data-dir`", True),
         (f"{MOVES}; 10 b {EMPTY}", "b found no data", True),
@@ -358,7 +358,7 @@ def test_missing_data_on_a_node_of_the_same_finding_is_not_another_problem(tmp_p
     [
         ("9 bc gets-error a proxyconnect tcp: dial tcp p:1: connection refused", "`NO_PROXY`", "address refused"),
         ("9 abc fails rename wal/0.tmp wal/1.wal: no such file or directory", "spare file", "snapshot restore"),
-        ("9 abc fails boom", "Each of these nodes logs an error", "several times"),
+        ("9 abc fails boom", "`boom`", "several times"),
         (
             "2 c beats 100ms; 5 c beats 90ms; 5 c starts 2; 20 c starts 2",
             "crashed or was killed",

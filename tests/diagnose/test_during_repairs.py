@@ -48,6 +48,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "new-address-then-all-killed-34", "renewed-after-restarts", "wrong-cluster-across-a-gap", "alarm-and-same-quota",
 "typo-then-restored", "typo-restored-and-added", "locked-at-another-address", "two-moved-with-a-leader",
 "added-voter-then-leader-returns", "removed-and-added-again",
+"expired-then-killed", "typo-in-a-replacement",
 "all-quotas-lowered", "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
@@ -74,6 +75,10 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
     ("folder", "right", "wrong"),
     [
         ("added-voter-and-stopped-leader", "n3, was stopped with a signal, so leader n2", "test the connection from"),
+        ("expired-then-killed", "write. At 19:22:39, n1 and n2 work with other nodes again", "didn't answer"),
+        ("expired-then-killed", "Find out why n1 and n2 stopped", "First follow the advice"),
+        ("typo-in-a-replacement", "first: If no node should have the address http://127.0.0.1:31169", "first: List"),
+        ("wrong-cluster-across-a-gap", "The files show different cluster IDs from", "crashed or was killed"),
         ("only-the-moved-node", "first: n3 has the new peer URL", "first: If you didn't plan"),
         ("only-the-follower-of-a-copy", "Perhaps a second process used n2's ID", "n2 was no longer the leader"),
         ("voter-added-long-before", "n3, was stopped with a signal, so leader n1", "Also found"),
@@ -87,7 +92,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("new-databases-never-restored", "first: If n4 and n5 are still down", "first: Before you add a node"),
         ("last-containers-replaced-and-alone", "n2 seems to lead the cluster of n2 and n3", "n2 was removed"),
         ("last-containers-hide-an-alarm", "An alarm from before these files can still be on", "seems to be over"),
-        ("restored-without-the-added-node", "The restored cluster doesn't contain 91f3aa", "was a mistake: “Somebody"),
+        ("restored-without-the-added-node", "The restored cluster doesn't contain 91f3aa", "was a mistake: Somebody"),
         ("late-leader-is-removed", "whether somebody removed n1 on purpose", "Check whether n1 gets enough CPU"),
         ("others-join-the-restored", "Keep each old data directory", "Stop n1, remove it"),
         ("last-containers-alarm-removed", "This began at 19:31:49 or earlier", "Nobody could write from"),
@@ -513,6 +518,17 @@ def test_a_node_is_not_down_while_its_shutdown_still_holds_the_port(tmp_path: Pa
 
     assert "n1 is down" not in text
     assert "no leader" not in text
+
+
+@pytest.mark.parametrize(("last_line", "are_down"), [(1400, True), (1340, False)])
+def test_nodes_that_were_cut_off_are_down_if_their_ports_stay_closed(
+    last_line: int, are_down: bool, tmp_path: Path
+) -> None:
+    for file in (OUTAGES.parent / "during-repairs" / "expired-then-killed").iterdir():
+        lines = gzip.decompress(file.read_bytes()).splitlines(keepends=True)[: last_line if "n3" in file.name else None]
+        (tmp_path / file.stem).write_bytes(b"".join(it for it in lines if b"T19:22:" not in it))
+
+    assert ("n1 and n2 are down" in as_text(diagnosed(tmp_path), 900)) == are_down
 
 
 def partial(folder: str, first_lines: dict[str, int], target: Path) -> Path:

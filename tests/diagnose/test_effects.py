@@ -36,7 +36,7 @@ def test_a_shared_finding_names_the_later_starts(error: str, end: str, tmp_path:
     found = diagnosed(f"{BOTH_STOP}; 20 bc fails {error}; 40 b starts 2; 45 c starts 2; {end}", tmp_path)
 
     assert found.findings[0].nodes == ("b", "c")
-    assert "Later, b and c start again. The last start is at 02:00:45." in found.findings[0].effect
+    assert "By 02:00:45, b and c have started again." in found.findings[0].effect
 
 
 @pytest.mark.parametrize(("starts", "named"), [("bc", "b and c"), ("c", "c")])

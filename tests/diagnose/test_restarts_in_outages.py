@@ -33,7 +33,8 @@ def test_the_cause_and_its_repair_come_first(name: str, kinds: list[str], first_
     [
         ("open-files", "open files", "n2 restarts"),
         ("open-files", "no leader for about 1.5 s", "3 times"),
-        ("removal", "can be newer than your backup", "for ever, restore a backup"),
+        ("removal", "choose the file with the newest data", "for ever, restore a backup"),
+        ("removal", "etcdctl member add n3 --peer-urls=http://127.166.10.3:2380", "member remove"),
         ("removal-restart", "Somebody removed n3", "already undone"),
         ("removal-restart", "This changed `--strict-reconfig-check`", "undo the change"),
         ("removal-restart", "Somebody removed n3 while n2 was down", "Also found: n1 and n2 were down"),

@@ -2184,4 +2184,6 @@ def test_the_search_reads_the_lines_of_a_recording(tmp_path):
     ],
 )
 def test_advice_that_needs_raftlab_in_a_terminal_says_how_to_install_it(action, has_note):
-    assert _advice(Action("First."), action).text.count("pipx install .") == has_note
+    before, after = _advice(Action("First."), action, Action("Last.", command=action.command)).text.split("Last.")
+
+    assert (before.count("pipx install ."), after.count("pipx install .")) == (has_note, 0)

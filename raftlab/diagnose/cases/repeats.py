@@ -29,6 +29,7 @@ def without_repeats(cases: list[Case]) -> list[Case]:
         comes_from_load = case.kind == "heartbeat-late" and case.is_small_delay and case.node in overloaded
         is_effect = comes_from_load or case in losses or _waits_because_of(mains, case) or _all_have_moved(mains, case)
         is_step = _is_told_as_step(case, cases) or _is_told_as_lost_majority(case, cases)
+        is_step = is_step or _has_two_known_causes(mains, case, cases)
         wholes = mains if case.kind == kinds()[cases[0].kind].includes else mains[:1]
         is_part = any(_is_part_of(it, case, stops_once=stops[case.node] == 1) for it in wholes)
         if not (is_effect or is_step or is_part):
@@ -53,6 +54,18 @@ def _is_told_as_lost_majority(case: Case, cases: list[Case]) -> bool:
         return False  # If only the added voter is silent, only this case has the advice for a rebuild without it.
     losses = (it for it in cases if it.kind == "majority-lost" and case.is_during(it, REPORT_DELAY))
     return any({*it.nodes} == {*added, *others} for it in losses)
+
+
+def _has_two_known_causes(mains: list[Case], case: Case, cases: list[Case]) -> bool:
+    """Return whether a leader first refuses the silent nodes, and these nodes are then down until the case ends."""
+    if case.kind != "no-majority" or mains[0].kind not in kinds_with("refused-node") or not case.election.silent:
+        return False
+    refused = [it for it in mains if it.start_us <= case.start_us <= it.end_us]
+    if not {it.node for it in refused}.issuperset(case.election.silent):
+        return False
+    end_us = max(it.end_us for it in refused)
+    losses = (it for it in cases if it.kind == "majority-lost" and it.start_us < end_us + SAME_TROUBLE)
+    return any(case.end_us <= it.end_us + _TROUBLE_AFTER_A_START for it in losses)
 
 
 def _waits_because_of(mains: list[Case], case: Case) -> bool:
@@ -133,6 +146,10 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
             return not case.has("new_leader")
         case "old-ca", "rolling-restart" | "stopped":
             return {*case.nodes} <= {*main.others} and case.start_us <= main.marks["start"].at_us
+        case _, "killed" if main.kind in kinds_with("data-can-differ") and main.is_back and case.node == main.node:
+            # The advice asks for this stop. Without a leader, etcd can end without a line about its shutdown.
+            if main.start_us < case.start_us and abs(case.end_us - main.marks["back"].at_us) <= SLACK:
+                return True
         case "new-voter-missing", "unreachable" if never_answered(case.history, case.node):
             return case.node in (*main.nodes, *main.membership.new_voter)
         case "new-voter-missing", "stopped" if main.marks.get("voter_signal") is case.first:

@@ -58,11 +58,13 @@ def _with_inferred_signs(history: ClusterHistory) -> ClusterHistory:
 
 
 def _is_old_alarm(history: ClusterHistory, alarm: Sign) -> bool:
-    """Return whether a starting node only catches up with an alarm that somebody removed while the node was down."""
-    if not (start := history.start_that_repeats(alarm)):
+    """Return whether a starting node only repeats an alarm that somebody removed before this start."""
+    start = history.start_that_repeats(alarm)
+    if not (start and (removed := history.last("alarm-removed", end_us=start.at_us))):
         return False
     line = history.last("line", alarm.node, end_us=start.at_us - SLACK)
-    return bool(line and history.first("alarm-removed", start_us=line.at_us + 1, end_us=start.at_us))
+    has_missed_it = line is not None and line.at_us < removed.at_us
+    return has_missed_it or not history.first("no-space", start_us=removed.at_us + SLACK, end_us=start.at_us)
 
 
 def _in_order(signs: list[Sign]) -> list[Sign]:

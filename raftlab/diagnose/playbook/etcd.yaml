@@ -192,6 +192,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       purpose: add-node
       command: etcdctl member add NAME --learner --peer-urls=PEER_URL
       reason: Start the node with a new, empty data directory, and with the settings that this command prints. When the node has caught up, make it a voter with `etcdctl member promote`.
+  needed-voter-removed:
+    - text: "{?!back}Start {down} with <down:its|their> old data."
+      starts: [down]
+      reason: "A restart of {node} doesn't help, because {node} is no longer a voter."
+    - text: "{?!back}If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
+      purpose: add-node
+      command: etcdctl member add {name} --peer-urls={peer_url}
+      reason: "If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Move {node}'s old data directory to another place. Start {node} with the settings that this command prints."
+    - text: "{?back}{?has_returned}Somebody has added {node} again. Check that all nodes are healthy."
+    - text: "{?back}{?!has_returned}If somebody has already added {node} again, keep its data. Otherwise, if you still need {node}, add it with an empty data directory."
   two-voters:
     - text: Add a new node as the third voter. Its data directory must be empty. Start it with `--initial-cluster-state=existing`.
       purpose: add-node
@@ -382,7 +392,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
           reason: |-
-            Each WAL can have confirmed writes that no database has. During the outage, did a node run with `--force-new-cluster`, or with empty, older or restored data? If so, do this step once for each directory, and begin with the data of the original cluster. Otherwise write the old directories of all nodes instead of OLD_DIR: `dir1 dir2 dir3`. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
+            Each WAL can have confirmed writes that no database has. If a node has run with `--force-new-cluster`, or with empty, older or restored data, use one directory at a time. Run both commands and the script again for each directory. Begin with the data of the original cluster. In all other cases, name the old directories of all nodes together: `dir1 dir2 dir3`. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
             Lines that begin with `#` don't run. But perhaps etcd has confirmed some of these writes. A comment says why raftlab isn't sure. If your clients need such a write, remove its `#`. If two clusters have changed the same key, only your clients know which value is right.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
         - <<: *last-writes
@@ -610,7 +620,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - <<: *watchers
         text: "{?is_damaged_alone}If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver."
     - text: "{?!wal}After the repair, check that your newest keys exist. Also check the oldest keys that no client has changed."
-      reason: A node that has lost its database can run again, and still lack old keys. This can happen if the cluster was once restored from a snapshot.
+      reason: This check matters most if a node has made a new database from its WAL. If the cluster was once restored from a snapshot, such a database lacks the restored keys.
     - text: "{?!checks_disks_first}Run `journalctl -k` on the <together:machine|machines> of {together}, and look for disk errors."
       reason: "{?behind}Find out whether a person or a cleanup job deleted or replaced `member/snap/db`. Otherwise this can happen again."
   spare-file-gone:
@@ -988,14 +998,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
       reason: The other nodes must trust the certificate's `issuer`, or a CA that has signed this issuer. The certificate must list the node's address. It must also allow both server and client authentication.
     - text: "{?unknown_ca}If an intermediate CA signed the certificate, add that CA's certificate to the end of the certificate file."
+    - &replace-certificate
+      text: "{?unlisted}If a certificate is wrong or has expired, replace it and restart its node."
+      stops: [voters]
+      reason: If you use kubeadm, run `kubeadm certs renew all`.
+    - {<<: *replace-certificate, text: "{?!unlisted}If you aren't changing the CA, replace each wrong certificate and restart its node."}
     - text: "{?!unlisted}This step is only for a change of the CA. Does a cut-off node already use a certificate from the new CA? If its old certificate is still valid, give the node this certificate and its key again. Return to the new certificate after the next step."
     - text: "{?!unlisted}If you are changing the CA, put the old CA and the new CA into the CA file of every node. When all nodes are running, restart them one by one. Begin with the nodes that are cut off, and restart the leader last. After each restart, wait until this node is healthy. If it runs but is still unhealthy after 30 s, go on."
       stops: [voters]
       risk: "Risk: while a node is cut off, the restart of another node can stop all writes for a while."
       reason: etcd reads the CA file only at its start. So a node can stay cut off until you have restarted all other nodes.
-    - text: If a certificate is wrong or has expired, replace it and restart its node.
-      stops: [voters]
-      reason: If you use kubeadm, run `kubeadm certs renew all`.
   certificate-early:
     - text: "Check the dates of {node}'s certificate, and the clock of {first}. If this clock is right, give {node} a certificate that is valid now."
       command: date -u; openssl x509 -noout -dates -in PEER.crt
@@ -1178,8 +1190,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?cannot_commit}{?is_second_voter}If no node can ever use {stored_url}, for example because of a typing mistake, rebuild the cluster without {node}. The steps for a rebuild are under “Also found”. Do them now: begin with the first step that says “rebuild”."
       purpose: drop-new-voter
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
+    - text: "{?enough}If no node should have the address {stored_url}, find its line in the list of the nodes, and correct the address. Then start {node}."
+      command: |-
+        etcdctl member list -w table
+        etcdctl member update ID --peer-urls=PEER_URL
+    - text: "{?enough}If {stored_url} is right, copy all names and peer URLs from that list to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`. Then start {node}."
+      is_fallback: true
+      reason: "A line without a name shows a node that was added, but has never joined. If this is {node}, use {node}'s own name. Run `etcdctl member add` only if no line belongs to {node}."
     - &copy-urls
-      text: "{?enough}List the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`."
+      text: "{?enough}{?!stored_url}List the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`."
       command: etcdctl member list -w table
       reason: "A line without a name shows a node that was added, but has never joined. Perhaps this node is {node}. Run `etcdctl member add` only if no line belongs to {node}. If {node}'s line has a wrong peer URL, correct it before you start {node}: run `etcdctl member update ID --peer-urls=RIGHT_URL`."
     - <<: *copy-urls
@@ -1335,7 +1354,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &fsync
       text: "Measure the speed of the <same_trouble:disk|disks> on {same_trouble}."
       command: curl -s {client_url}/metrics | grep -E 'wal_fsync.*(0.008"|count)'
-      reason: Run this command twice, one minute apart. It counts all fsyncs of etcd's log (`_count`), and those that took at most 8 ms (`le="0.008"`). Subtract the first results from the second results. If over 1% of the fsyncs in this minute took longer, the disk is probably too slow.
+      reason: Run this command twice, one minute apart. It counts all fsyncs of etcd's log (`_count`), and those that took at most 8 ms (`le="0.008"`). For each counter, subtract the earlier value from the later value. If over 1% of the fsyncs in this minute took longer, the disk is probably too slow.
     - text: "{?!already_down}{node}'s disk was still slow at {disk_still_slow.time}. While it is slow, {node}'s clients can get timeouts. If the other nodes answer quickly, send the clients there."
     - {text: "Look for disk errors in the kernel's log, at about {time}.", command: journalctl -t kernel}
     - text: Move other programs to another disk, or give etcd its own SSD.

@@ -407,7 +407,7 @@ restore-mistake:
   headline:
     - "{?also_restored}At first, only {node} was restored from a snapshot. So the other nodes ignored {node}."
     - "{node} was restored from a snapshot. Other nodes had a different cluster ID, so they ignored {node}."
-  effect: &mismatch ["At {time}, the cluster IDs were different. By {restored_too.time}, {also_restored} <also_restored:was|were> restored, too.", "{?one_moment}At {time}, the cluster IDs differ.", "From {time} until at least {end}, the cluster IDs are different."]
+  effect: &mismatch ["At {time}, the cluster IDs were different. By {restored_too.time}, {also_restored} <also_restored:was|were> restored, too.", "{?one_moment}At {time}, the cluster IDs differ.", "The files show different cluster IDs from {time} to {end}."]
   steps: &mismatch-steps
     first:
       - "{?peer_confirms}{first} has the cluster ID {own_cluster}. {peer} has the cluster ID {other_cluster}, so it ignores {first}."
@@ -462,9 +462,9 @@ cluster-id-mismatch:
     - "{node} was not in the same cluster as {strangers}. {node} started with `--initial-cluster-token={token}`, but {token_peer} started with `--initial-cluster-token={other_token}`. Different tokens give different cluster IDs."
     - "{node} started with `--initial-cluster-token={token}`, but {token_peer} started with `--initial-cluster-token={other_token}`. Different tokens give different cluster IDs."
     - "{?one_moment}At {time}, the cluster IDs differ."
-    - "{?defaults}From {time} until at least {end}, the cluster IDs are different."
-    - "From {time} until at least {end}, the cluster IDs are different. {node} was not in the same cluster as {strangers}."
-    - "From {time} until at least {end}, the cluster IDs are different."
+    - "{?defaults}The files show different cluster IDs from {time} to {end}."
+    - "The files show different cluster IDs from {time} to {end}. {node} was not in the same cluster as {strangers}."
+    - "The files show different cluster IDs from {time} to {end}."
   steps: {<<: *mismatch-steps, defaults: "A node with the name `{defaults}` starts with the default data directory.", start: *restarts}
 stranger:
   traits: [data-can-differ]
