@@ -51,9 +51,9 @@ _RUNS = {
 }
 
 
-def count(folder: str, runs: str) -> tuple[int, int]:
-    """Return the instructions of a whole process, and the number of events in its runs."""
-    python = [sys.executable, "-c", f"{_PROGRAM}print({runs})"]
+def count(folder: str, program: str) -> tuple[int, int]:
+    """Run a program in a folder. Return the instructions of the whole process, and the number that it prints."""
+    python = [sys.executable, "-c", program]
     valgrind = ["valgrind", "--tool=cachegrind", "--cache-sim=no", f"--cachegrind-out-file={os.devnull}"]
     environment = {**os.environ, "PYTHONHASHSEED": "0", "PYTHONDONTWRITEBYTECODE": ""}
     for command in (python, valgrind + python):  # The first process writes the bytecode files.
@@ -90,7 +90,8 @@ def print_counts(folders: list[str]) -> None:
     with TemporaryDirectory() as scratch:
         for name, (short, long) in runs_in(Path(scratch)).items():
             for folder in folders:
-                instructions, events = map(int.__sub__, count(folder, long), count(folder, short))
+                few, many = (count(folder, f"{_PROGRAM}print({runs})") for runs in (short, long))
+                instructions, events = map(int.__sub__, many, few)
                 print(f"{folder}: {name}: {instructions // events:,} instructions for each of {events:,} events")
 
 
