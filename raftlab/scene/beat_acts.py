@@ -73,6 +73,7 @@ class BeatActs:
         self._repeat = repeat_in(story.timeline) if self._order else None
         self._is_what_if = story.start > 0
         self._acts: dict[int, Act] = {}
+        self._slow: dict[int, tuple[Act, list[Flight]]] = {}
 
     @property
     def _is_lesson(self) -> bool:
@@ -197,6 +198,12 @@ class BeatActs:
 
     def slow_messages(self, number: int) -> list[Flight]:
         """Return the entries that earlier beats have shown as slow, if the same messages are still in the network."""
+        act, known = self.act(number), self._slow.get(number)
+        if known is None or known[0] is not act:  # Each frame asks, and the search copies the cluster's state.
+            known = self._slow[number] = act, self._find_slow_messages(number)
+        return known[1]
+
+    def _find_slow_messages(self, number: int) -> list[Flight]:
         if self._order is None:
             return []
         cluster = self._timeline.state(self.last_of(number))

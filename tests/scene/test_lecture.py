@@ -749,6 +749,13 @@ def test_slow_messages_stay_in_the_picture_until_they_arrive() -> None:
             assert [it.flight.target for it in now.flying if it.flight.kind == "entry"] == without_entry
 
 
+def test_the_second_frame_of_a_beat_copies_no_state(monkeypatch: pytest.MonkeyPatch) -> None:
+    show = scene(3)
+    first = show.scene(3, 0)
+    monkeypatch.delattr(type(show.timeline), "state")
+    assert show.scene(3, 0) == first
+
+
 def test_each_step_of_the_first_sale_has_a_new_picture() -> None:
     ends = [scene(3).act(step).end for step in range(len(scene(3).beats) - 1)]  # The last step is the rule.
     assert all(one != other for one, other in pairwise(ends))
