@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from operator import mul
 from typing import TYPE_CHECKING
 
 from raftlab.scene.colours import mix, term_colour, term_line
@@ -98,7 +99,5 @@ def point_on(way: tuple[float, ...], part: float) -> tuple[float, float]:
     """Return the point on a Bézier curve for `part`, which goes from 0 (start) to 1 (end)."""
     rest = 1 - part
     weights = (rest**3, 3 * rest * rest * part, 3 * rest * part * part, part**3)
-    return (
-        sum(weight * way[2 * place] for place, weight in enumerate(weights)),
-        sum(weight * way[2 * place + 1] for place, weight in enumerate(weights)),
-    )
+    xs, ys = way[::2], way[1::2]
+    return sum(map(mul, weights, xs)), sum(map(mul, weights, ys))
