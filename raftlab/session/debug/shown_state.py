@@ -21,7 +21,6 @@ from raftlab.core.events import (
     VoteRefused,
 )
 from raftlab.core.model import UNKNOWN, UP, Cluster, is_etcd_id, original_name
-from raftlab.importers.etcd.raft_lines import voters_last_entry
 from raftlab.scene.reach import members
 from raftlab.session.debug.source_lines import line_of
 from raftlab.session.debug.view import DebugView
@@ -68,6 +67,8 @@ def _add_whole_line(cluster: Cluster, timeline: Timeline, here: int, *, can_read
     """Add the last entry, the new role or the crash that the log line at `here` shows."""
     event, origin = timeline.event(here), timeline.origin(here)
     if isinstance(event, VoteRefused) and event.node in cluster.nodes and origin and can_read_lines:
+        from raftlab.importers.etcd.raft_lines import voters_last_entry  # A raftlab trace needs no importer.
+
         # The trace leaves out a follower's last entry, because the leader can add entries that no line shows.
         found = voters_last_entry(line_of(origin.file, origin.line, is_trusted=True))
         if found and cluster.nodes[event.node].log.last_index is UNKNOWN:

@@ -22,7 +22,6 @@ from raftlab.session.debug.scans import DebugScans
 from raftlab.session.debug.shown_state import shown_state
 from raftlab.session.debug.view import FILTERS, DebugView
 from raftlab.session.debug.workbench import Workbench
-from raftlab.session.following import same_place
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.bars import TabLine, TitleLine
 from raftlab.tui.debug.background import Background
@@ -38,7 +37,6 @@ from raftlab.tui.debug.tabs import Tabs
 from raftlab.tui.debug.time_scale import TimeScale
 from raftlab.tui.debug.title import show_title
 from raftlab.tui.debug.watches import WatchKeys
-from raftlab.tui.follow import LOOK_EVERY_S, Follow
 from raftlab.tui.keys import KeyLine
 from raftlab.tui.modal import is_open
 from raftlab.tui.pane import Pane
@@ -49,9 +47,10 @@ from raftlab.tui.space_time import SpaceTime
 lazy from raftlab.scene.scene import Scene
 lazy from raftlab.session import Lane, Opened, Session
 lazy from raftlab.session.debug.what_if import without
-lazy from raftlab.session.following import Following
+lazy from raftlab.session.following import Following, same_place
 lazy from raftlab.session.notes import Notes
 lazy from raftlab.tui.compare import CompareScreen
+lazy from raftlab.tui.follow import LOOK_EVERY_S, Follow
 lazy from raftlab.tui.histories import HistoriesScreen
 lazy from raftlab.tui.watch import WatchScreen
 
