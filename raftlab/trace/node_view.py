@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from difflib import get_close_matches
 from functools import total_ordering
 from operator import attrgetter
 from typing import Any, Final
@@ -174,6 +173,8 @@ _PAPER_NAMES: Final = {"commitindex": "commit", "currentterm": "term", "votedfor
 
 def field_hint(unknown: str) -> str:
     """Return a question that suggests a node's field instead of `unknown`, or "" if no field is similar."""
+    from difflib import get_close_matches  # The site's home page starts without this module.
+
     # The paper's names come first, because `commit_index` looks more like `config_index` than like `commit`.
     meant = _PAPER_NAMES.get(unknown.lower().replace("_", ""), unknown)
     close = get_close_matches(meant, NODE_NAMES, 1)

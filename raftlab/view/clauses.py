@@ -15,6 +15,11 @@ _SEMICOLON: Final = tr_as("clauses", "; ")
 _CHINESE_GAP: Final = re.compile("(`.*?`)|(?<=[一-鿿]) (?=[一-鿿])|(?<=）) ")
 
 
+def capital(sentence: str) -> str:
+    """Return the sentence with its first letter in upper case."""
+    return sentence[:1].upper() + sentence[1:]
+
+
 def followed_by(first: str, second: str) -> str:
     """Return "first. second", or only `first` if `second` is empty. Add no full stop at the end."""
     return f"{first}{_FULL_STOP}{second}" if second else first

@@ -118,6 +118,13 @@ def code(text: str) -> str:
     return f"`{text}`"
 
 
+def change_text(key: str, value: str | None) -> str:
+    """Return how a key changed, such as "`x` becomes `3`". The value None means that the key was deleted."""
+    if value is None:
+        return tr("{key} is deleted", key=code(key))
+    return tr("{key} becomes {value}", key=code(key), value=code(value))
+
+
 def indices(first: int, last: int) -> str:
     """Return "entry 4" or "entries 4 to 6"."""
     return (

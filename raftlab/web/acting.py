@@ -19,7 +19,7 @@ from raftlab.session.cluster_keys import CLUSTER_KEYS, is_first_start
 from raftlab.session.drafts import Cut, Membership
 from raftlab.session.menus import Menus, Question
 from raftlab.session.questions import Choice, Field, Writing
-from raftlab.view.describe.phrases import capital
+from raftlab.view.clauses import capital
 from raftlab.view.looks import to_the_leader
 from raftlab.web.elements import Child, Element, button, marked, tag
 from raftlab.web.stage import Stage, calm

@@ -117,6 +117,7 @@ saved = set(sys.modules)
 host.Host().hear('{"open": ""}')
 assert not (late := set(sys.modules) - saved), late
 assert "yaml" not in saved, "YAML would make the first visit slower"
+assert not (unused := saved & {"difflib", "raftlab.trace.query", "raftlab.view.describe"}), unused
 """
     subprocess.run([sys.executable, "-c", script], check=True)
 

@@ -10,7 +10,6 @@ from raftlab.language import tr
 from raftlab.scene.kinds import NAMES
 from raftlab.scene.marks import Marks
 from raftlab.scene.story.beat import Beat, Look, Question
-from raftlab.trace.query import Query
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -67,11 +66,18 @@ def follow(automatic: Sequence[Beat], lines: Sequence[StoryLine], timeline: Time
         beat.look.diagram = line.diagram
         check_nodes([name for _, nodes in line.frames for name in nodes], timeline)
         beat.look.frames = tuple((tr(label), nodes) for label, nodes in line.frames)
-        if line.check and not Query(line.check).holds(timeline.state(timeline.step_end(beat.position))):
+        if line.check and not _holds(line.check, timeline, beat.position):
             text = tr("the check `{check}` isn't true at {time}. Correct this check, or the time of its beat")
             raise ScenarioError(text.format(check=line.check, time=_seconds(timeline, beat.position)))
         beats.append(beat)
     return beats
+
+
+def _holds(check: str, timeline: Timeline, position: int) -> bool:
+    """Return whether a `check` is true at the end of the step that contains `position`."""
+    from raftlab.trace.query import Query  # The site's home page has no checks, so it starts without this module.
+
+    return Query(check).holds(timeline.state(timeline.step_end(position)))
 
 
 def check_nodes(names: Sequence[str], timeline: Timeline) -> None:

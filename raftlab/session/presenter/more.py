@@ -14,7 +14,7 @@ from raftlab.session.menus import Menus
 from raftlab.session.presenter.layer import Layer
 from raftlab.session.presenter.offers import by_number
 from raftlab.session.questions import Choice, Option
-from raftlab.view.describe.phrases import capital
+from raftlab.view.clauses import capital
 
 if TYPE_CHECKING:
     from raftlab.core.commands import AnyCommand

@@ -7,9 +7,9 @@ from typing import Final
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.language import listed, shown, tr, tr_count
-from raftlab.view.clauses import followed_by
+from raftlab.view.clauses import capital, followed_by
 from raftlab.view.command_words import CLOCK_EVENT, clock_text, describe_command, parameter_name, parameter_value
-from raftlab.view.describe.phrases import Words, capital, recorded_reason
+from raftlab.view.describe.phrases import Words, recorded_reason
 from raftlab.view.message_words import config_text
 
 

@@ -10,15 +10,10 @@ from raftlab.core.machine import Result
 from raftlab.core.times import format_span
 from raftlab.language import shown, tr, tr_as
 from raftlab.view.clauses import one_after_another
-from raftlab.view.message_words import code
+from raftlab.view.message_words import change_text, code
 
 type Words = dict[type[Event], Callable[[Any], str]]
 """This table has one function for each kind of event. The function returns the event's sentence."""
-
-
-def capital(sentence: str) -> str:
-    """Return the sentence with its first letter in upper case."""
-    return sentence[:1].upper() + sentence[1:]
 
 
 def recorded_reason(reason: str) -> str:
@@ -53,13 +48,6 @@ def read_name(context: str, node: str | None = None) -> str:
         else tr("read request {sequence} of client {client}", sequence=sequence, client=client)
     )
     return read if name == node else tr("{read} at {name}", read=read, name=name)
-
-
-def change_text(key: str, value: str | None) -> str:
-    """Return how a key changed, such as "`x` becomes `3`". The value None means that the key was deleted."""
-    if value is None:
-        return tr("{key} is deleted", key=code(key))
-    return tr("{key} becomes {value}", key=code(key), value=code(value))
 
 
 def result_text(result: Result) -> str:

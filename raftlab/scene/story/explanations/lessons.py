@@ -11,7 +11,7 @@ from raftlab.core.quorum import uncounted_voters
 from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.story.beat_families import Answers, Commit
 from raftlab.scene.words import as_sentence
-from raftlab.view.describe.phrases import change_text
+from raftlab.view.message_words import change_text
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

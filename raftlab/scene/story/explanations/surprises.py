@@ -20,7 +20,7 @@ from raftlab.scene.story.beat_families import Commit, ElectionResult
 from raftlab.scene.story.explanations.lost_terms import won_terms
 from raftlab.scene.words import entry_name, list_or_count
 from raftlab.trace.looking_back import causing_arrival
-from raftlab.view.describe.phrases import capital
+from raftlab.view.clauses import capital
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -10,7 +10,7 @@ from typing import Final
 from raftlab.core.errors import TraceError, UnknownFormatError
 from raftlab.core.screen_text import screen_text
 from raftlab.language import tr, tr_as, tr_count
-from raftlab.view.describe.phrases import capital
+from raftlab.view.clauses import capital
 from raftlab.web.elements import Child, Element, button, marked, tag
 from raftlab.web.finding import Findings, command, headline
 from raftlab.web.pages.debug.chosen_files import short_names
