@@ -458,6 +458,15 @@ def at_step(visit, lesson, step):
     return visit(f"#/learn/{lesson}", reduced_motion="reduce", storage={f"raftlab progress {lesson}": progress})
 
 
+def test_an_offered_command_does_not_look_like_the_field_below_it(visit):
+    page = at_step(visit, "partition-recovery", "commit-it")
+    page.keyboard.press("p")
+    offer, field = page.locator(".dialog .menu .button"), page.locator(".dialog input")
+
+    assert offer.evaluate("it => getComputedStyle(it).color") != field.evaluate("it => getComputedStyle(it).color")
+    assert field.evaluate("it => getComputedStyle(it, '::placeholder').fontStyle") == "italic"
+
+
 def test_the_whole_result_of_the_exam_fits_a_laptop(visit):
     page = at_step(visit, "final-exam", "summary")
     page.set_viewport_size({"width": 1366, "height": 768})
