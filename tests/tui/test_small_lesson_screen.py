@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import re
 from types import SimpleNamespace
 
@@ -45,6 +46,7 @@ async def test_a_quick_key_does_not_skip_an_explanation_that_has_just_appeared(
 ) -> None:
     now_s = 0.0
     monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
+    monkeypatch.setattr("raftlab.tui.reading_pause.NOTICE_S", 3600)
     screen = screen_at(lesson, step)
     async with showing(lambda: screen, SMALL) as (app, pilot):
         await pilot.press(*keys.split(), key)
@@ -59,6 +61,7 @@ async def test_a_quick_key_does_not_skip_an_explanation_that_has_just_appeared(
 async def test_the_last_line_offers_enter_only_while_it_works(monkeypatch: pytest.MonkeyPatch) -> None:
     now_s = 0.0
     monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
+    monkeypatch.setattr("raftlab.tui.reading_pause.NOTICE_S", 3600)
     screen = screen_at("figure-8", 1)
     async with showing(lambda: screen, SMALL) as (app, pilot):
         await pilot.press(*["enter"] * 30)
@@ -72,9 +75,10 @@ async def test_the_last_line_offers_enter_only_while_it_works(monkeypatch: pytes
 
 
 @pytest.mark.parametrize("key", ["enter", "up"])
-async def test_the_notice_about_a_quick_key_stays_until_the_next_key(monkeypatch: pytest.MonkeyPatch, key: str) -> None:
+async def test_the_next_key_removes_the_notice_about_a_quick_key(monkeypatch: pytest.MonkeyPatch, key: str) -> None:
     now_s = 0.0
     monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
+    monkeypatch.setattr("raftlab.tui.reading_pause.NOTICE_S", 3600)
     async with showing(lambda: screen_at("partition-recovery", 8), SMALL) as (app, pilot):
         await pilot.press("2", "enter", "enter")
         now_s = 60.0
@@ -84,6 +88,19 @@ async def test_the_notice_about_a_quick_key_stays_until_the_next_key(monkeypatch
 
         await pilot.press(key)
         assert "Too fast." not in words_in(app, "#keys")
+
+
+async def test_the_notice_about_a_quick_key_goes_away_by_itself(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: 0.0)
+    monkeypatch.setattr("raftlab.tui.reading_pause.NOTICE_S", 0.01)
+    screen = screen_at("partition-recovery", 8)
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        await pilot.press("2", "enter", "enter")
+        assert screen.pause.hides_enter
+
+        async with asyncio.timeout(20):
+            while "Too fast." in words_in(app, "#keys"):
+                await pilot.pause(0.05)
 
 
 async def test_an_answered_question_stays_with_the_chosen_option() -> None:
@@ -182,7 +199,7 @@ async def test_the_key_that_repairs_the_network_stays_after_a_cut() -> None:
         ("partition-recovery", 9),
         ("disks", 6),
         ("commit", 7),
-        *(("partial-partitions", it) for it in (4, 6, 8)),
+        *(("partial-partitions", it) for it in (4, 7, 9)),
         *(("reads", it) for it in (2, 5, 9, 10)),
     ],
 )
