@@ -27,7 +27,7 @@ CALLS = {"tr": 1, "stored": 1, "tr_count": 2, "tr_as": 2}
 DATA = {
     # The course
     "lessons/course.yaml": ":",
-    "lessons/*/lesson.yaml": r"steps\.(beats\.(say|why)|tables\.round-trips)"
+    "lessons/*/lesson.yaml": r"steps\.(beats\.(say|why|frames\.label)|tables\.round-trips)"
     r"|boards\.[\w-]+\.(table\.(say|why|rows(\.\w+)?)|plot\.(source|bars:|bars\.[^.:]+)|recording\.beats\..+)",
     #
     # Scenarios and lessons

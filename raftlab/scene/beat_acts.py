@@ -148,9 +148,7 @@ class BeatActs:
             act = replace(act, start=after_timeout(act.start, self.act(number - 1).end))
         if self._order and not self._lecture and not self.details:  # A lesson draws its links between the rows.
             act = with_pre_vote(with_network(act, beat, self._timeline), beat, self._timeline)
-            if beat.look.frames:  # A highlighted column would cover the frames.
-                act = act.changed(lambda it: replace(it.with_frames(beat.look.frames), lit=0))
-            elif _is_all_joint(act.start) and _is_all_joint(act.end):
+            if _is_all_joint(act.start) and _is_all_joint(act.end):
                 act = with_voter_roles(act, beat, self._timeline)
                 act = without_covered_groups(act) if any(it.stays for it in act.flights) else act
             elif beat.wording.is_written or (self._is_what_if and not any(it.stays for it in act.flights)):
@@ -159,6 +157,8 @@ class BeatActs:
             if self._repeat:
                 act = with_request_numbers(act, beat, self._timeline)
                 act = with_repeat(act, self._repeat, self._timeline, is_what_if=self._is_what_if)
+        if beat.look.frames and not self._lecture:  # A highlighted column would cover the frames.
+            act = act.changed(lambda it: replace(it.with_frames(beat.look.frames), lit=0))
         for detail in self.details:
             act = detail(act, beat, self._timeline)
         if self._is_lesson and is_applied_in_next_beat(self._beats, number):

@@ -94,7 +94,7 @@ def _room_in_still(picture: Picture) -> int:
     """Return the distance between the leaders and the followers in a narrow picture without messages."""
     has_links = picture.working or picture.broken or any(map(picture.is_cut, picture.rows))
     has_labels = any(it.group or it.fault or it.is_real_candidate for it in picture.rows)
-    if has_links or has_labels or picture.deleted:
+    if has_links or has_labels or picture.deleted or picture.frames:
         return 290
     # A follower's clock, or the note about hidden entries, must not touch the leader.
     return 170 if picture.columns[:1] > (1,) or any(it.time_left for it in picture.rows) else 126

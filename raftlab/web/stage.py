@@ -161,7 +161,7 @@ class Stage:
             places = replace(places, top=places.top - 140, bottom=places.bottom - 140)
         new = Drawing(self._browser.theme, lambda _: places)
         drawing = self._drawings.setdefault((self._browser.is_dark, places), new)
-        left, top = (0, 10) if is_narrow else (56, 190)
+        left, top = (0, 10) if is_narrow else (30 if shown.frames else 56, 190)
         if is_still or (is_narrow and self.has_rows_only):  # Cut off the empty room above the first row.
             top = int(places.top) - 70
         has_label = shown.check or shown.deleted or shown.has_commit_indices

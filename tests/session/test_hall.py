@@ -11,10 +11,11 @@ from raftlab.content import data_path
 from raftlab.core.commands import AnyCommand, Read, SetLink, TakeSnapshot, TransferLeadership
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK, rgb
+from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
 from raftlab.scene.lecture.slides import with_fitting_bars
 from raftlab.scene.shapes import Box, Circle, Path, Shape
-from raftlab.session.parts import lecture_parts, lesson_parts
+from raftlab.session.parts import lecture_parts, lesson_parts, scenario_part
 from raftlab.session.presenter import Presenter
 from raftlab.session.presenter.more import MoreActions
 from tests.session.test_lesson_slides import after_keys, question_of, step_of, step_show, texts, words_at, words_on
@@ -141,17 +142,48 @@ def test_the_cross_of_a_broken_link_is_far_from_a_vote(step: str, sentence: str)
 
 
 def test_the_cross_of_a_broken_link_is_beside_a_pre_vote() -> None:
-    found = shapes(slide("partial-partitions", "ask-first", "n3 is deaf and keeps asking"))
+    found = shapes(slide("partial-partitions", "deaf-again", "n3 is deaf and keeps asking"))
     label = next(it for it in found.values() if isinstance(it, Box) and "n3" in it.key and "n2" in it.key)
 
     assert max(found["broken n1 n3 cross"].points[::2]) < label.x
 
 
 def test_each_link_to_one_node_has_its_own_end() -> None:
-    found = shapes(slide("partial-partitions", "stuck", "PreVote has a weakness"))
+    picture = slide("partial-partitions", "stuck", "PreVote has a weakness").scene.after
+    found = {it.key: it for it in Drawing(DARK).painting(replace(picture, on_map=())).shapes()}
     ends = [found[f"link {it} n5"].points[-1] for it in ("n4", "n3", "n2", "n1")]
 
     assert all(lower - upper > 12 for upper, lower in pairwise(ends))
+
+
+@pytest.mark.parametrize(
+    "sentence", ["PreVote has a weakness", "What happens when", "n4 keeps asking", "Only n5 could"]
+)
+def test_a_map_replaces_a_bundle_of_working_links(sentence: str) -> None:
+    view = slide("partial-partitions", "stuck", sentence)
+    found = shapes(view)
+    lines = {key[-5:] for key, it in found.items() if key.startswith("network ") and isinstance(it, Path)}
+
+    assert lines == {"n1 n5", "n2 n5", "n3 n5", "n4 n5"}
+    assert not [it for it in found if it.startswith("link ") or it == "options"]  # This box would cover the map.
+    assert not view.scene.slide.sheet.rows
+
+
+def test_the_working_links_stay_between_the_rows_if_the_map_has_no_room() -> None:
+    assert "link n3 n4" in shapes(slide("partial-partitions", "exam-repair", "n3 asks the others"))
+
+
+def test_frames_mark_the_nodes_that_two_majorities_share() -> None:
+    words = [it.text for it in texts(slide("commit", "is-it-lost", "Two majorities share a node"))]
+
+    assert [it for it in words if "in both" in it] == ["n2 is in both", "n3 is in both"]
+
+
+def test_a_frame_keeps_the_labels_of_the_old_and_the_new_voters() -> None:
+    picture = scenario_part("joint-consensus").begin().show.act(8).end
+
+    assert picture.frames
+    assert [it.group for it in picture.rows] == ["old voter"] * 3 + ["new voter"] * 3
 
 
 def test_a_repeated_answer_stays_in_the_picture() -> None:

@@ -85,7 +85,7 @@ def test_a_step_shows(name: str, step: int, expected: str) -> None:
     assert any(expected in picture for picture in pictures(name, step))
 
 
-@pytest.mark.parametrize("step", [8, 9])
+@pytest.mark.parametrize("step", [9, 10])
 def test_entries_that_were_committed_before_the_power_failure_are_filled(step: int) -> None:
     rows = at("partial-partitions", step).players[0].show.act(0).end.rows
 
@@ -93,7 +93,7 @@ def test_entries_that_were_committed_before_the_power_failure_are_filled(step: i
 
 
 def test_the_line_of_a_broken_link_begins_at_the_leader() -> None:
-    drawing = Drawing(DARK).painting(replace(at("partial-partitions", 6).players[0].show.act(0).end, working=()))
+    drawing = Drawing(DARK).painting(replace(at("partial-partitions", 7).players[0].show.act(0).end, working=()))
     line = next(it for it in drawing.shapes() if it.key == "n4 cut")
 
     assert (line.points[1], line.points[-1]) == (drawing.y["n1"], drawing.y["n4"])
@@ -102,7 +102,7 @@ def test_the_line_of_a_broken_link_begins_at_the_leader() -> None:
 @pytest.mark.sample
 @pytest.mark.parametrize(("one", "other"), list(combinations(["n1", "n2", "n3", "n4", "n5"], 2)))
 def test_after_the_repair_of_a_link_partition_lines_separate_only_the_real_sides(one: str, other: str) -> None:
-    show = at("partial-partitions", 9)
+    show = at("partial-partitions", 10)
     show.do(SetLink(one, other, both=True, cut=False))
     show.finish()
     last = show.players[0].scene().after
@@ -114,13 +114,13 @@ def test_after_the_repair_of_a_link_partition_lines_separate_only_the_real_sides
 
 
 def test_if_most_links_are_broken_the_picture_shows_the_working_links() -> None:
-    picture = at("partial-partitions", 6).players[0].scene().after
+    picture = at("partial-partitions", 7).players[0].scene().after
 
     assert (picture.broken, picture.working) == ((), tuple((it, "n5") for it in ("n1", "n2", "n3", "n4")))
 
 
 def test_no_curve_crosses_the_broken_link_of_a_leader_in_a_middle_row() -> None:
-    show = at("partial-partitions", 9)
+    show = at("partial-partitions", 10)
     show.do(SetLink("n1", "n3", both=True, cut=False))
     show.finish()
 
@@ -914,7 +914,7 @@ def test_one_refused_request_does_not_end_the_repair_of_a_log() -> None:
 
 @pytest.mark.parametrize(
     ("step", "links"),
-    [(2, {"broken n1 n3", "broken n1 n3 cross", "link n1 n2", "link n2 n3"}), (9, {"link n3 n5", "link n4 n5"})],
+    [(2, {"broken n1 n3", "broken n1 n3 cross", "link n1 n2", "link n2 n3"}), (10, {"link n3 n5", "link n4 n5"})],
 )
 def test_broken_links_are_drawn_without_a_single_leader_too(step: int, links: set[str]) -> None:
     shapes = Drawing(DARK).nodes(at("partial-partitions", step).players[0].scene()).still
@@ -966,7 +966,7 @@ def test_the_clock_shows_when_messages_leave_and_arrive(name: str, sent: str, an
 
 def test_a_table_of_commits_does_not_hide_the_broken_links() -> None:
     lesson, words = open_lesson("partial-partitions")
-    step = at("partial-partitions", 9).play.step
+    step = at("partial-partitions", 10).play.step
     both = replace(step, tables=(*step.tables, replace(step.tables[0], kind="commits")))
     play = LessonPlay(replace(lesson, steps=(both,)), words, Progress())
 
@@ -1040,7 +1040,7 @@ def test_an_entry_that_changes_only_the_learners_says_so() -> None:
     ("name", "step", "heading"),
     [
         ("single-server-changes", 1, "The list of voters on n1 and n2"),
-        ("partial-partitions", 6, "The working links of n1 and n5"),
+        ("partial-partitions", 7, "The working links of n1 and n5"),
     ],
 )
 def test_a_table_of_some_nodes_names_them_in_its_heading(name: str, step: int, heading: str) -> None:
@@ -1535,7 +1535,7 @@ def test_an_ignored_vote_request_gets_no_answer() -> None:
 
 
 def test_the_working_links_of_one_node_do_not_look_connected_to_each_other() -> None:
-    lines = CellDrawing(78, 13, DARK).draw(at("partial-partitions", 6).players[0].scene()).lines()
+    lines = CellDrawing(78, 13, DARK).draw(at("partial-partitions", 7).players[0].scene()).lines()
 
     assert any("╰─╰─╰─╰─" in it for it in lines)
 
@@ -1568,7 +1568,7 @@ def test_a_caption_names_the_new_leader_only_when_it_has_its_crown() -> None:
     assert {it.nearer.rows[1].role for it in scenes if "becomes the leader" in it.sentence} == {"leader"}
 
 
-@pytest.mark.parametrize("step", [2, 3, 4])
+@pytest.mark.parametrize("step", [2, 3, 4, 5])
 def test_an_election_does_not_hide_a_broken_link(step: int) -> None:
     (lesson := at("partial-partitions", step)).solve()
     show = lesson.players[0].show
@@ -1816,7 +1816,7 @@ def test_the_news_of_a_commit_comes_in_a_regular_message() -> None:
 
 @pytest.mark.parametrize("both", [True, False])
 def test_a_repaired_link_joins_the_working_links(*, both: bool) -> None:
-    show = at("partial-partitions", 9)
+    show = at("partial-partitions", 10)
 
     show.do(SetLink("n3", "n4", both=both, cut=False))
 
@@ -1827,7 +1827,7 @@ def test_a_repaired_link_joins_the_working_links(*, both: bool) -> None:
 
 
 @pytest.mark.parametrize(
-    ("step", "beat", "refusals", "votes"), [(4, 1, 1, "1 of 3 pre-votes"), (8, -1, 3, "2 of 5 pre-votes")]
+    ("step", "beat", "refusals", "votes"), [(4, 1, 1, "1 of 3 pre-votes"), (9, -1, 3, "2 of 5 pre-votes")]
 )
 def test_a_failed_pre_vote_ends_with_its_answers(step: int, beat: int, refusals: int, votes: str) -> None:
     last = pictures("partial-partitions", step)[beat]
@@ -1837,7 +1837,7 @@ def test_a_failed_pre_vote_ends_with_its_answers(step: int, beat: int, refusals:
 
 
 def test_a_commit_of_two_terms_is_told_as_the_commit_of_the_new_entry() -> None:
-    show = at("partial-partitions", 7)
+    show = at("partial-partitions", 8)
 
     show.solve()
 

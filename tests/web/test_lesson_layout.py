@@ -2,6 +2,7 @@
 
 import pytest
 
+from raftlab.core.commands import Heal, Propose, Restart
 from raftlab.scene.measure import width_of
 from raftlab.scene.sheet import Box, Sheet
 from raftlab.web.sheet import table
@@ -21,6 +22,35 @@ def test_a_link_from_the_leader_does_not_run_along_the_followers():
     points, *_ = on_phone("partial-partitions", "check-quorum")["link n1 n5"]
 
     assert points[-2] - points[0] > 100
+
+
+def test_a_bar_above_the_rows_leaves_room_for_a_deleted_entry():
+    learner = at("partition-recovery", "vanish", width=390, height=844)
+    learner.give(Restart("n5"), None)
+    learner.pass_time(lambda: len(learner.play.session.state().leaders()) == 2)
+    for command in (Heal(), Propose("x=9")):
+        learner.give(command, learner.play.session.state())
+        learner.see_all()
+    learner.pass_time(lambda: False)
+    learner.see_all()
+
+    assert learner.host.page._show.players[0].scene().after.bars
+    assert {"n1 deleted 2", "n2 deleted 2"} <= {key for _, key, *_ in learner.now["draw The cluster still"]}
+
+
+def test_the_label_of_a_frame_is_large_enough():
+    _, _, _, size, *_ = on_phone("commit", "is-it-lost", is_solved=True)["frame 1 label"]
+
+    assert size >= 36
+
+
+def test_a_laptop_shows_both_sides_of_a_frame():
+    learner = at("commit", "is-it-lost", width=1280, height=844)
+    learner.solve()
+    area = next(it.attributes["data-area"] for it in learner.view.walk() if it.tag == "canvas" and it.label)
+    left = next(x for _, key, _, x, *_ in learner.now["draw The cluster still"] if key == "frame 0")
+
+    assert float(area.split()[0]) < left
 
 
 def test_a_refusal_has_an_arrow_to_the_candidate():

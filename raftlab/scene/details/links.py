@@ -54,6 +54,12 @@ def with_working_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
     return with_broken_links(act, beat, timeline).changed(linked)
 
 
+def with_map_of_links(picture: Picture) -> Picture:
+    """Return the picture with its working links on a map, because a hall can't follow a bundle of curves."""
+    fits = len(picture.rows) <= MOST_ON_MAP and not picture.one_way  # The map has no arrows.
+    return replace(picture, on_map=picture.working) if picture.working and fits else picture
+
+
 def _without_arrows(picture: Picture) -> Picture:
     return replace(picture, bars=tuple(replace(it, has_votes=False, asked=()) for it in picture.bars))
 

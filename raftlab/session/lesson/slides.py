@@ -17,6 +17,7 @@ from raftlab.language import sentences, tr
 from raftlab.scene.acts.director import Act
 from raftlab.scene.acts.messages import HEARTBEAT
 from raftlab.scene.details.checks import with_check_answer
+from raftlab.scene.details.links import with_map_of_links
 from raftlab.scene.lecture.details import without_covered_groups
 from raftlab.scene.lecture.slides import Slide, has_needless_bars, with_fitting_bars, with_tables
 from raftlab.scene.measure import fits_one_line
@@ -306,7 +307,7 @@ def add_slide_details(lesson: Lesson, step: LessonStep, show: Show) -> None:
 
 def _with_slide_look(act: Act, beat: Beat) -> Act:
     """Return the act without pale nodes, because a hall has no legend. Remove the labels that an arrow would cross."""
-    act = act.changed(Picture.without_pale_nodes)
+    act = act.changed(Picture.without_pale_nodes).changed(with_map_of_links)
     return without_covered_groups(act) if beat.is_about("down.term") else act
 
 
@@ -316,8 +317,8 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     beat, moment = story.beats[number], (story.timeline, min(story.last_of(number), lane.position))
     pictured = min(result_position(story, number), lane.position)  # A later beat can show the rest of a node's step.
     act = _with_slide_look(story.act(number), beat)
-    # The picture shows the commit indices.
-    tables = tuple(it for it in tables_for(play, cluster) if it.kind != "commits")
+    in_picture = ("commits", "hears") if act.end.on_map else ("commits",)
+    tables = tuple(it for it in tables_for(play, cluster) if it.kind not in in_picture)
     has_room = len(show.players) == 1 and not show.board and len(act.end.columns) <= COLUMNS
     title = lane.title if len(show.players) > 1 or (show.board and show.board.sheet.act) else ""
     if isinstance(beat, Deletion) and act.end.check:  # The students must look at the conflict, and not at the check.
