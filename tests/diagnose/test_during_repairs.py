@@ -49,8 +49,10 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "typo-then-restored", "typo-restored-and-added", "locked-at-another-address", "two-moved-with-a-leader",
 "added-voter-then-leader-returns", "removed-and-added-again",
 "expired-then-killed", "typo-in-a-replacement",
+"cut-off-while-one-is-down", "cut-off-then-killed",
 "all-quotas-lowered", "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
+"cut-off-after-the-step-down" is "cut-off-while-one-is-down", but n2's first election comes one second later.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
 """
 
@@ -79,6 +81,11 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("expired-then-killed", "Find out why n1 and n2 stopped", "First follow the advice"),
         ("typo-in-a-replacement", "first: If no node should have the address http://127.0.0.1:31169", "first: List"),
         ("wrong-cluster-across-a-gap", "The files show different cluster IDs from", "crashed or was killed"),
+        ("cut-off-while-one-is-down", "first: Test the connection from n2 to n3", "Check that n1 and n3 are running"),
+        ("cut-off-after-the-step-down", "They elected n3 as the leader without n2", "n2 could not reach n1"),
+        ("cut-off-then-killed", "After a restart, it followed a leader again at 19:46:10", "Do this first"),
+        ("cut-off-then-killed", "1. Look for changes of the firewall", "still has no leader"),
+        ("short-databases-repaired", "04:26:47  n1 restarts. Its log file", "04:28:47  n2 restarts. Its log file"),
         ("only-the-moved-node", "first: n3 has the new peer URL", "first: If you didn't plan"),
         ("only-the-follower-of-a-copy", "Perhaps a second process used n2's ID", "n2 was no longer the leader"),
         ("voter-added-long-before", "n3, was stopped with a signal, so leader n1", "Also found"),
@@ -398,7 +405,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("restored-then-damaged", "don't start the nodes together", "first start these nodes together"),
         ("no-databases", "don't start the nodes together", "The files show a restore"),
         ("two-empty-cannot-join", "n2 also failed to start", "Also repair n2"),
-        ("../member-changes/ghost-removed", "Also found: n1, n2 and n3 could not reach", "Also found: n2 could not"),
+        ("../member-changes/ghost-removed", "Somebody added a new node, but it didn't answer", "could not reach"),
         ("../outages/stopall-34/n[12]*", "Also found: n1 could not reach", "Also found: n1 and n2 were down"),
         ("last-lines-of-removal", "Somebody removed the node in n2.log.gz and", "removed c04669"),
         ("last-lines-of-damage", "Perhaps 102055d or fcee34 is the ID of n3.", "no log lines from"),

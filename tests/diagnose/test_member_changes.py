@@ -40,7 +40,7 @@ FOLDER = OUTAGES.parent / "member-changes"
         ("clone-repaired", "The process at n4's address had", "was removed"),
         ("clone-repaired", "restart n3 with its old data", "Then start n4"),
         ("ghost-removed", "was removed from the cluster", "has never run"),
-        ("ghost-removed", "needs no repair", "was a mistake"),
+        ("ghost-removed", "Next time, use `--learner`", "was a mistake"),
         ("moved", "Don't stop or defragment another node", "large transfers"),
         ("moved/n1.log.gz", "listens at the address in the error", "large transfers"),
         ("moved/n3.log.gz", "first: n3 has the new peer URL", "first: Compare"),

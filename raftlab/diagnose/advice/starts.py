@@ -67,7 +67,7 @@ def _quick_repair(known: Evidence, findings: tuple[Finding, ...]) -> Action | No
     running_then = known.voters.difference(down, troubled, known.missing).union(nodes)
     if not (nodes and troubled and troubled <= down | refused and is_majority(running_then, known.voters)):
         return None
-    reason = tr("A signal stopped {nodes}. If this start works, a majority will be running, even without {troubled}.")
+    reason = tr("A signal stopped {nodes}. With {nodes}, a majority will be running, even without {troubled}.")
     return filled(Advice(_START_NOW, reason=reason, starts=("nodes",)), {"nodes": nodes, "troubled": sorted(troubled)})
 
 

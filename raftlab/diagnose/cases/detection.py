@@ -14,7 +14,7 @@ from raftlab.diagnose.history import UNNAMED, ClusterHistory
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.playbook import Kind, kinds
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import SAME_TROUBLE
+from raftlab.diagnose.windows import JUST_BEFORE, SAME_TROUBLE
 
 
 def detected(history: ClusterHistory) -> list[Case]:
@@ -98,4 +98,6 @@ def _keeps_other_cluster(history: ClusterHistory, node: str, from_us: int, to_us
 
 def _repeats(before: Case, kind: str, sign: Sign) -> bool:
     """Return whether the previous case has the same kind, and already covers the node and the time of this sign."""
+    if before.is_back and sign.name == "search" and sign.end_us > before.end_us + JUST_BEFORE:
+        return False  # The other nodes have a leader again, but this node doesn't.
     return before.kind == kind and sign.start_us <= before.end_us and sign.node in before.nodes

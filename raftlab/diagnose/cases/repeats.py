@@ -146,10 +146,8 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
             return not case.has("new_leader")
         case "old-ca", "rolling-restart" | "stopped":
             return {*case.nodes} <= {*main.others} and case.start_us <= main.marks["start"].at_us
-        case _, "killed" if main.kind in kinds_with("data-can-differ") and main.is_back and case.node == main.node:
-            # The advice asks for this stop. Without a leader, etcd can end without a line about its shutdown.
-            if main.start_us < case.start_us and abs(case.end_us - main.marks["back"].at_us) <= SLACK:
-                return True
+        case _, "killed" if case.node == main.node and main.start_us < case.start_us and _is_stop_for_a_repair(case):
+            return True
         case "new-voter-missing", "unreachable" if never_answered(case.history, case.node):
             return case.node in (*main.nodes, *main.membership.new_voter)
         case "new-voter-missing", "stopped" if main.marks.get("voter_signal") is case.first:
@@ -164,6 +162,19 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
     if case.kind == "stopped" and stops_once:  # This restart can be the start of the main trouble.
         return main.first.name != "down" and case.start_us <= main.first.at_us <= case.end_us + _TROUBLE_AFTER_A_START
     return is_included and main.start_us - SAME_TROUBLE < case.start_us < max(main.start_us + SAME_TROUBLE, main.end_us)
+
+
+def _is_stop_for_a_repair(case: Case) -> bool:
+    """Return whether an etcd node ends before it has found a leader, and finds one after its quick restart.
+
+    Until its start is complete, etcd logs no signal. So such an end is no sign of a crash.
+    """
+    history, node = case.history, case.node
+    start = history.last("started", node, end_us=case.start_us - SLACK)
+    if not (history.is_etcd and start and case.is_back) or case.end_us > case.start_us + SAME_TROUBLE:
+        return False
+    has_worked = any(history.first(it, node, start.at_us, case.start_us - SLACK) for it in ("follows", "leads"))
+    return not has_worked and bool(history.first("follows", history.newest_name(node), case.end_us))
 
 
 def _leader_misses_only(main: Case, case: Case) -> bool:

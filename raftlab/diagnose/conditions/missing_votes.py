@@ -116,12 +116,15 @@ def _end_of_silence(case: Case) -> int:
 
     If the node finds a leader again, leave out its last election. After a lost majority, the cluster can need several
     elections when the nodes answer again. So if many elections got no answer at all, leave out all later ones.
+    Also leave out all answers after the restart of a voter that was down.
     """
     if not case.is_back:
         return case.end_us + SLACK
     end_us = case.marks.get("last_try", case.first).at_us - 1
     if not case.has("lost_majority"):
         return end_us
+    downs = case.history.down_at(case.voters, case.start_us)
+    end_us = min([end_us, *(it.end_us for it in downs if it.end_us > case.start_us + ELECTION_TIME)])
     first_answer_us = min((it.at_us for it in _answers(case, end_us)), default=-EVER)
     elections = case.history.all("election", case.node, case.start_us, first_answer_us)
     return elections[-1].at_us - 1 if len(elections[:-1]) >= OFTEN else end_us
@@ -239,6 +242,26 @@ def add_other_searches(case: Case) -> None:
     middle_us = (case.start_us + case.end_us) // 2
     others = (it for it in case.history.files if it != case.node)
     case.election.others_search = any(case.history.period("search", it, middle_us) for it in others)
+
+
+def add_return_after_restart(case: Case) -> None:
+    """If the node's process ends during its search, add that the node follows a leader after its next start."""
+    history = case.history
+    start = None if case.is_back else history.first("restarted", case.node, case.end_us)
+    follows = history.first("follows", case.node, start.at_us, start.at_us + JUST_BEFORE) if start else None
+    if start and follows and follows.peer != case.node:
+        case.marks |= {"back": follows, "restart": start}
+
+
+def add_leader_without_the_node(case: Case) -> None:
+    """Add a leader that the other nodes elect during the case, if the node still gets no answers after that."""
+    history = case.history
+    win = None if case.is_back else history.last("new-leader", ANY_NODE, case.start_us, case.end_us)
+    if not win or win.node == case.node or history.clusters.differ(win, case.first):
+        return
+    has_lost = any(history.first(it, win.node, win.at_us + SLACK) for it in ("search", "down"))
+    if not has_lost and len(history.all("election", case.node, win.at_us + ELECTION_TIME, case.end_us)) >= OFTEN:
+        case.marks["their_leader"], case.nodes = win, [case.node]
 
 
 def add_other_candidates(case: Case) -> None:

@@ -338,7 +338,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       if_certain: "Bring each node's database up to date. For this, start one node at a time, and stop it after 10 s."
       wipes: true
       reason: |-
-        Use the node's old data and usual flags. Don't force a new cluster. If a damaged node stops at once, go on with the next node.
+        At its start, a node copies the committed changes from its WAL into its database. Use the node's old data and usual flags. Don't force a new cluster. If a damaged node stops at once, go on with the next node.
         If a node has no `.wal` files, don't start it: it can look healthy, but lack entries.
       risk: "Risk: don't start the nodes together. A node with too little data could become the leader, and overwrite the last copy of your old keys."
     - &choose-file  # Every rebuild chooses its file with this step. The nodes must be down, or their files can change.
@@ -382,7 +382,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: the script can overwrite a client's new value. So keep the clients stopped until the script has finished. `writes.sh` can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            Name one old directory of each node, even a damaged one: write `dir1 dir2 dir3` instead of OLD_DIR. Does a node have several old directories with different data? Then name the oldest directory of each node, and run the script. Repeat this step with each newer directory. Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
+            Name one old directory of each node, even a damaged one: write `dir1 dir2 dir3` instead of OLD_DIR. If a node has several old directories with different data, name only its oldest directory. Later, repeat this whole step for each of its newer directories. Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
             Lines that begin with `#` don't run. But perhaps etcd has confirmed some of these writes. A comment says why raftlab isn't sure. If your clients need such a write, remove its `#`. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
         - &last-writes
@@ -392,7 +392,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
           reason: |-
-            Each WAL can have confirmed writes that no database has. If a node has run with `--force-new-cluster`, or with empty, older or restored data, use one directory at a time. Run both commands and the script again for each directory. Begin with the data of the original cluster. In all other cases, name the old directories of all nodes together: `dir1 dir2 dir3`. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
+            Each WAL can have confirmed writes that no database has. If a node has run with `--force-new-cluster`, or with empty, older or restored data, use one directory at a time. Run both commands and the script again for each directory. Begin with the data of the original cluster. In all other cases, name the old directories of all nodes in one command: `dir1 dir2 dir3`. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
             Lines that begin with `#` don't run. But perhaps etcd has confirmed some of these writes. A comment says why raftlab isn't sure. If your clients need such a write, remove its `#`. If two clusters have changed the same key, only your clients know which value is right.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
         - <<: *last-writes
@@ -1263,6 +1263,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       starts: [to_restart]
     - text: "{?!back}Somebody also added {also_silent}, and the files show no answer from it. Start it at `{also_url}` with `--initial-cluster-state=existing`."
     - text: "{?!back}{?!only_stopped}{?!also_url}Check whether {also_silent} <also_silent:is|are> running. If a node is down, start it with its old data."
+      purpose: start
       starts: [also_silent]
     - text: "{?!back}{?also_silent}If the cluster has a leader again, remove {new_voter}. If this works, skip all later steps."
       purpose: remove-new-voter

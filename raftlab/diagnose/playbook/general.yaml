@@ -159,16 +159,17 @@ advice:
     - text: "{?has_recovered}{?!added}Find out why {silent} didn't answer at {time}. Read <silent:its|their> log <silent:file|files>."
       reason: &leader-again "At {back.time}, the cluster had a leader again."
     - {text: "{?has_recovered}{?!added}{?!silent}Find out why {node} found no majority at {time}. Read the log files of the other nodes.", reason: *leader-again}
-    - {<<: *hangs, text: "{?!has_recovered}{?!added}Check that {silent} <silent:is|are> running and not paused. If a node has stopped, start it with its old data.", purpose: check-running, risk: *keep-disks}
-    - {text: "{?!has_recovered}{?!added}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader.", risk: *keep-disks}
+    - {<<: *hangs, text: "{?!has_recovered}{?!added}{?!their_leader}Check that {silent} <silent:is|are> running and not paused. If a node has stopped, start it with its old data.", purpose: check-running, risk: *keep-disks}
+    - {text: "{?!has_recovered}{?!added}{?!silent}{?!their_leader}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader.", risk: *keep-disks}
     - {text: "Check that {silent_old_voters} <silent_old_voters:is|are> running. If a node has stopped, start it with its old data.", starts: [voters]}
     - text: "If {new_voter} has never run, start it with `--initial-cluster-state=existing`."
       reason: "Somebody added node {new_voter} at {added.time}. The files show no successful connection to this node. If its address is wrong, correct the address or remove {new_voter}. Both changes need a majority."
     - &test-silent
-      text: "{?!back}{silent_node} didn't answer. If it is running and not paused, test the connection from {node} to {silent_node}."
+      text: "{?!back}{?!their_leader}{silent_node} didn't answer. If it is running and not paused, test the connection from {node} to {silent_node}."
       command: *connect
       reason: "Run this command on the machine of {node}. Then test the other direction, and the connections to the other nodes."
     - {<<: *test-silent, text: "{?back}{?!leader_down}If {silent_node} was running and not paused at that time, test the connection from {node} to {silent_node}."}
+    - {<<: *test-silent, text: "{?their_leader}Test the connection from {node} to {silent_node}. Also look for changes of the firewall or the network at {time} or shortly before."}
     - {<<: *network, text: "{?!silent_node}Test the connections between {node} and the other nodes, in both directions."}
   unreachable: &unreachable
     - text: "{?tls}Compare the certificates and the TLS settings of both nodes."

@@ -661,7 +661,7 @@ removed-still-running:
   unless: [old-id, forced-new-cluster]
   headline:
     - "{?weak_evidence}{node} restarted, and stopped with the message that it was removed. raftlab found no other sign of this removal."
-    - "{node} was removed from the cluster, but it restarted."
+    - "{node} restarted after its removal, so the cluster refused it."
   effect: "{node} stops itself at {end}."
   steps:
     shut_out: ["{?weak_evidence}{node} logs that it was removed, and stops.", "The cluster refuses {node}, and {node} stops itself."]
@@ -1040,7 +1040,7 @@ all-ended:
   steps:
     first: &seen-to-end "{observer} loses its connection to {node}."
     new_start: "{node} tries to start. So it was probably not running before."
-    back: "{node} restarts. Its log file shows no shutdown before this start."
+    back: "{back} restarts. Its log file shows no shutdown before this start."
     leader_again: "{leader_again} leads term {leader_again.term}."
     alive: "{?unseen}{alive} is still running."
 majority-lost:
@@ -1397,6 +1397,7 @@ late-answers:
     - "{?brief_leaders}From {time} until {lasting_leader} won at {back.time}, no new leader lasted more than 3 s."
     - "{?brief_leaders}From {time} until at least {end}, no new leader lasted more than 3 s."
     - "The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}. Perhaps writes failed earlier, because the leader noticed the lost majority only after a timeout."
+    - "{node} found no leader from {time} to {end}. After a restart, it followed a leader again at {back.time}.{?restart}"
     - "{node} stepped down at {lost_majority.time}. Then {node} knew no leader for {length}, until {back.time}."
     - "{node} had no leader for at least {length}, until {back.time}."
     - "{?one_moment}{node} stepped down at {lost_majority.time}."
@@ -1516,7 +1517,7 @@ cut-off:
   sign: search
   each: sign
   when: [keeps_asking, find_too_few_answers, find_leader_of_the_others]
-  add: [add_arriving_requests, add_other_searches]
+  add: [add_arriving_requests, add_other_searches, add_return_after_restart]
   unless: [node, cut, majority-lost, rare-heartbeats, empty-majority]
   headline:
     - "{?arrival}{node} could not hear leader {leader}, but {node}'s messages reached {others}."
@@ -1581,16 +1582,17 @@ no-majority:
   sign: search
   each: sign
   when: [keeps_asking, find_too_few_answers, some_hear_nothing, is_after_the_first_start, is_more_than_a_restart]
-  add: [add_other_candidates, add_time_without_any_leader, add_voter_that_never_ran, add_silent_voter]
+  add: [add_other_candidates, add_time_without_any_leader, add_voter_that_never_ran, add_silent_voter, add_leader_without_the_node]
   unless: [node, no-majority, majority-lost, all-ended, cut, pause, rare-heartbeats, no-shared-cipher, no-shared-version]
   headline:
+    - "{node} was probably cut off from the other nodes. They elected {their_leader} as the leader without {node}."
     - "{?lost_majority}Leader {node} lost its majority: {silent} didn't answer."
     - "{?lost_majority}{node} lost its majority and stepped down."
     - "Somebody added voter {new_voter}, but it didn't answer. Then leader {leader_down} went down. That left {reached} of {size} voters: too few for a majority."
     - "{node} could not reach a majority: {silent} didn't answer."
     - "{node} could not reach a majority."
   effect: *no-leader
-  steps: {lost_majority: *gives-up, leader_down: ["{?leader_down.is_crash}{?leader_down.seen}{leader_down.observer} loses contact with {leader_down}. Probably {leader_down}'s process has crashed or was killed.", "{leader_down} goes down."], first_try: *asks, failed: *connection-fails, late: "{node} gets no answer from {late_nodes}.", back: *follows, new_leader: *leads, last_try: *asks-again}
+  steps: {their_leader: "{their_leader} leads term {their_leader.term}.", lost_majority: *gives-up, leader_down: ["{?leader_down.is_crash}{?leader_down.seen}{leader_down.observer} loses contact with {leader_down}. Probably {leader_down}'s process has crashed or was killed.", "{leader_down} goes down."], first_try: *asks, failed: *connection-fails, late: "{node} gets no answer from {late_nodes}.", back: *follows, new_leader: *leads, last_try: *asks-again}
 log-behind:
   traits: [failed-elections]
   sign: refused-log

@@ -283,7 +283,7 @@ class RepairFacts:
     def still_searches(self) -> bool:
         """The node's last search for a leader has no end."""
         search = self._history.last("search", self._case.node)
-        return search is not None and not search.is_back
+        return search is not None and not (search.is_back or self._history.first("follows", search.node, search.end_us))
 
     @property
     def refusals_have_stopped(self) -> bool:
