@@ -73,7 +73,7 @@ def find_crash_of_all(case: Case) -> bool:
     case.marks.pop("stop", None)  # An earlier stop of this node is a separate case.
     if case.first.unseen and not case.first.observer and history.began_us(back) > case.start_us + SLACK:
         case.mark("new_start", case.first)  # This start has failed, so the restart comes later.
-    first_back = min((it.marks["back"] for it in downs if it.is_back), key=lambda it: it.at_us, default=back)
+    first_back = min([back, *(it.marks["back"] for it in downs if it.is_back)], key=lambda it: it.at_us)
     if first_back.at_us < back.at_us - START_TIME:  # This node can need a repair, so its start proves little.
         back = case.marks["back"] = first_back
     case.mark("leader_again", history.first("new-leader", start_us=back.at_us))
