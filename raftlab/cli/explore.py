@@ -60,8 +60,8 @@ class _WithLimits(click.Command):
     metavar="KEY=VALUE",
     help=tr(
         "Change a limit of the search, such as `nodes=4`, `terms=3`, `commands=2` or `restarts=1`. Normally, one step "
-        "of the search delivers a round of messages and their answers. With `step=message`, a step delivers at most "
-        "one message."
+        "of the search can deliver several messages, and also their answers. With `step=message`, a step delivers at "
+        "most one message."
     ),
 )
 @click.option(

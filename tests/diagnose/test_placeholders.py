@@ -34,6 +34,11 @@ def all_advice() -> Iterator[Advice]:
     return (it for source in (*SOURCES, "simulator") for actions in system_of(source).advice.values() for it in actions)
 
 
+def test_no_command_names_a_user() -> None:
+    # The advice sets `ETCDCTL_USER`, and etcdctl refuses to run with both the variable and the flag.
+    assert [it.command for it in all_advice() if "--user" in it.command] == []
+
+
 def used_in_the_playbook() -> set[str]:
     own = [kind for name, kind in kinds().items() if name != "several-clusters"]  # `answer` has its values.
     choices = [choice for it in own for choice in (it.headline, it.together, it.effect, *it.steps.values())]

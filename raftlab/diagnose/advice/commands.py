@@ -119,13 +119,14 @@ def with_endpoints(known: Evidence, finding: Finding) -> Finding:
     first_placeholder = next((it for it in actions if "RUNNING_NODE" in it.command), None)
     first_command = next((it for it in actions if "etcdctl" in it.command), None)
     first_mention = next((it for it in actions if "etcdctl" in it.text + it.command + it.reason), None)
+    has_users = known.history.first("auth-enabled") or known.history.first("access-denied")
 
     def explained(action: Action) -> Action:
         needs_tls_note = action is first_command and not known.timeline.header.plain_clients
         note = sentences(
             known.old_etcd if action is first_mention else "",
             TLS_NOTE if needs_tls_note else "",
-            _USER_NOTE if action is first_command and known.history.first("auth-enabled") else "",
+            _USER_NOTE if action is first_command and has_users else "",
         )
         running_node = (RUNNING_NODE,) if action is first_placeholder else ()
         return replace(action, note=note, placeholder_notes=running_node + action.placeholder_notes)

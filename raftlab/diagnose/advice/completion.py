@@ -141,8 +141,8 @@ def _with_earlier_error(known: Evidence, main: Finding, others: list[Finding]) -
     first = earlier.do_first[0]
     reason = sentences(
         first.reason,
-        tr("This step is for an earlier error of this node."),
-        tr("Follow the rest of that advice under “Also found”.") if len(earlier.do_first) > 1 else "",
+        tr("This node had another error earlier. This step is for that error."),
+        tr("The other steps for that error are under “Also found”.") if len(earlier.do_first) > 1 else "",
         tr("If the node still can't start after that, return here and do the next step."),
     )
     return main.with_action(0, replace(first, reason=reason, repair_first=main.nodes))

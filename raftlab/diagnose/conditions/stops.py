@@ -75,8 +75,8 @@ def find_crash_of_all(case: Case) -> bool:
         case.mark("new_start", case.first)  # This start has failed, so the restart comes later.
     first_back = min([back, *(it.marks["back"] for it in downs if it.is_back)], key=lambda it: it.at_us)
     if first_back.at_us < back.at_us - START_TIME:  # This node can need a repair, so its start proves little.
-        back = case.marks["back"] = first_back
-    case.mark("leader_again", history.first("new-leader", start_us=back.at_us))
+        case.marks["back"] = first_back
+    case.mark("leader_again", history.first("new-leader", start_us=case.marks["back"].at_us))
     return True
 
 

@@ -408,7 +408,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         if_certain: Check that all nodes have the same hash. Also check the values of your oldest and your newest keys. Then start the clients.
         purpose: compare-hashes
         command: etcdctl endpoint hashkv --cluster
-        reason: The output must have a line for each node. If the hashes stay different, keep all data. Stop the nodes, and find the best database with `raftlab etcd databases`. Then restore each node from it (see `raftlab guide real-etcd`).
+        reason: The output must have a line for each node. If the hashes stay different, keep all data. Stop the nodes, and find the best database with `raftlab etcd databases`. Then restore each node from that database (see `raftlab guide real-etcd`).
       - &watchers
         purpose: restart-watchers
         text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
@@ -682,10 +682,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: If a client still gets errors, let it log in again. Its token can be from an old key.
   access-denied:
     - text: "{?no_login}Give each client a user name and a password. If the cluster must work without them, turn authentication off."
-      command: etcdctl --user root auth disable
+      command: etcdctl auth disable
       risk: "Risk: without authentication, everybody who reaches etcd can read and change all keys."
-    - {text: "Check the password and the roles of the user `{user}`. The client must use the current password.", command: "etcdctl --user root user get {user} --detail"}
-    - {text: "{?!no_login}{?!user}Check the client's user name, password and roles.", command: etcdctl --user root user get USER --detail}
+    - {text: "Check the password and the roles of the user `{user}`. The client must use the current password.", command: "etcdctl user get {user} --detail"}
+    - {text: "{?!no_login}{?!user}Check the client's user name, password and roles.", command: etcdctl user get USER --detail}
   request-failed: [{text: "Read the failed request in the log file. Find the client that sends this request."}]
   cleanup-fails: [{text: "Check {node}'s free disk space, and the size of its database.", command: "df -h; etcdctl --endpoints={client_url} endpoint status -w table"}]
   memory-fault:
@@ -924,7 +924,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *choose-cluster
       text: "{?only_one}{?!old_side}{?!empty}{?old_needs_node}Choose {node}'s cluster, and give up the old one. Without {node}, the old cluster can't get a majority."
     - &save-other-keys
-      text: "{?only_one}{?!old_side}{?!empty}Save a snapshot of the cluster that you give up. If it doesn't answer, don't start its nodes. Copy their data directories instead."
+      text: "{?only_one}{?!old_side}{?!empty}Save a snapshot of the cluster that you give up. If that cluster doesn't answer, don't start its nodes. Copy their data directories instead."
       wipes: true
       purpose: save-snapshot
       command: etcdctl --endpoints=CLIENT_URL snapshot save FILE
@@ -938,7 +938,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL
       risk: "Risk: nobody can write until a majority of the restored nodes runs."
-      reason: HOST:PORT is the client address of the chosen cluster. Copy FILE to each node before the restore. Don't replace this restore with `etcdctl member add`. After `--force-new-cluster`, an added node can lack confirmed keys and still look healthy.
+      reason: HOST:PORT is the client address of the chosen cluster. Copy FILE to each node before the restore. Don't use `etcdctl member add` instead of this restore. After `--force-new-cluster`, an added node can lack confirmed keys and still look healthy.
     - text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
       risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts again with its current data, the other nodes stop."
       is_fallback: true
@@ -1348,7 +1348,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: false
     - <<: *same-hashes
       text: "{?several}Check that all nodes have the same hash. Then start the clients."
-      reason: Nodes that were restored from different files can look healthy, although their data differs. If the hashes stay different while no client writes, keep all data. Stop the nodes, and find the best database with `raftlab etcd databases`. Then restore each node from it (see `raftlab guide real-etcd`).
+      reason: Nodes that were restored from different files can look healthy, although their data differs. If the hashes stay different while no client writes, keep all data. Stop the nodes, and find the best database with `raftlab etcd databases`. Then restore each node from that database (see `raftlab guide real-etcd`).
     - *watchers
   revision-back: [*watchers]
   slow-disk:
