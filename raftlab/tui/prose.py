@@ -7,7 +7,7 @@ from typing import Final
 
 from rich.cells import cell_len
 
-from raftlab.core.widths import WORD
+from raftlab.core.widths import WORD, cut
 from raftlab.scene.cells import BOLD, Canvas
 from raftlab.tui.cells import ITALIC, REVERSE
 from raftlab.tui.pane import Line, Pane, Piece
@@ -66,9 +66,9 @@ class ProsePane(Pane):
 
 
 def flow(line: Line, room: int) -> list[Line]:
-    """Wrap a line at `room` cells. Indent the later rows of a list item."""
+    """Wrap a line at `room` cells. Indent the later rows of a list item. Split a word that fills more than a row."""
     text = "".join(piece.text for piece in line)
-    if cell_len(text) <= room or re.fullmatch(WORD, text):
+    if cell_len(text) <= room:
         return [line]
     mark = re.match(r"\s*(?:[•▸]|\d+[.) ])\s+", text)
     inset = len(mark[0]) if mark else len(text) - len(text.lstrip(" "))
@@ -81,9 +81,20 @@ def flow(line: Line, room: int) -> list[Line]:
             rows.append(_part(line, start, stop))
             start = word.start()
         stop = word.end()
+        while cell_len(text[start:stop]) > (room_here := room - inset if start else room) > inset:
+            end = start + _first_piece(text[start:stop], room_here)
+            rows.append(_part(line, start, end))
+            start = end
     rows.append(_part(line, start, stop))
     space = [Piece(" " * inset, line[0].ink, line[0].attributes & REVERSE)] if inset else []
     return [rows[0], *((*space, *row) for row in rows[1:])]
+
+
+def _first_piece(word: str, room: int) -> int:
+    """Return how many characters of a long word stay in a row of `room` cells. Prefer to end after a sign like "="."""
+    fitting = cut(word, room, mark="")
+    piece = re.match(r".*=", fitting) or re.match(r".*\w[-_/:,]", fitting)
+    return piece.end() if piece else max(1, len(fitting))
 
 
 def _part(line: Line, start: int, stop: int) -> Line:

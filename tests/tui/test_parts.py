@@ -132,6 +132,18 @@ def test_the_further_rows_of_an_item_stand_in() -> None:
     assert ["".join(said.text for said in row) for row in rows] == ["• one two", "  three", "  four"]
 
 
+@pytest.mark.parametrize(
+    ("text", "rows"),
+    [
+        ("1. Set `CLUSTER_STATE=existing`: go", ["1. Set", "   CLUSTER_STATE=", "   existing: go"]),
+        ("`http://10.0.0.3:2380/members`", ["http://10.0.0.3:", "2380/members"]),
+        ("x" * 40, ["x" * 18, "x" * 18, "x" * 4]),
+    ],
+)
+def test_a_word_that_is_wider_than_the_pane_goes_on_in_the_next_row(text: str, rows: list[str]) -> None:
+    assert ["".join(it.text for it in row) for row in flow(prose(text)[0], 18)] == rows
+
+
 def test_no_word_of_prose_is_lost() -> None:
     text = "Three servers keep **one log**. Each request becomes an *entry*, and `x=1` is one."
     words = "".join(said.text for said in prose(text)[0]).split()
