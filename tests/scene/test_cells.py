@@ -368,6 +368,15 @@ def test_an_answer_that_is_coming_has_an_outline_in_its_terms_colour() -> None:
     assert looks(Picture(rows, (VOTING,)), "┌") == [(DARK.lines[1], 0), (DARK.slot, 0)]
 
 
+@pytest.mark.parametrize("height", [12, 13, 14])
+def test_a_crown_between_touching_rows_gets_its_own_line(height: int) -> None:
+    picture = Picture(tuple(Row(name, "leader" if name == "a" else "follower") for name in "gabcdef"))
+
+    ys = places(picture, 80, height).ys
+
+    assert [below - above for above, below in pairwise(ys)] == [2, 1, 1, 1, 1, 1]
+
+
 def test_the_crown_tells_a_leader_from_an_old_one() -> None:
     assert looks(Picture((Row("n1", "leader"),)), "▐") == [(DARK.crown, 0)]
     assert looks(Picture((Row("n1", "old"),)), "▐") == [(DARK.slot, 0)]

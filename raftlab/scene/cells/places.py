@@ -81,11 +81,15 @@ class Places(Struct, frozen=True):
 
 
 class _Spacing(NamedTuple):
-    """The line of the first row, the distance between two rows, and the extra lines for a partition."""
+    """The line of the first row, the distance between two rows, and the extra lines for a partition.
+
+    The rows with the numbers in `crowns` get an extra line above them.
+    """
 
     first_y: int
     distance: int
     cut_lines: int
+    crowns: tuple[int, ...] = ()
 
 
 def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> Places:
@@ -252,13 +256,17 @@ def _flat_spacing(picture: Picture, height: int) -> _Spacing:
     distance = max(1, min(3, (bottom - top) // gaps))
     spare = bottom - top - distance * gaps
     for_cut = 1 if distance < 3 else 0
-    if distance == 1 and any(picture.rows[it].role != "follower" for it in picture.cuts):
-        label_lines = int(picture.rows[-1].role != "follower")  # A bar has its label below it.
-        if spare + 1 - label_lines >= 2 * len(picture.cuts):
+    crowns: tuple[int, ...] = ()
+    if distance == 1:
+        free = spare + 1 - int(picture.rows[-1].role != "follower")  # A bar has its label below it.
+        if any(picture.rows[it].role != "follower" for it in picture.cuts) and free >= 2 * len(picture.cuts):
             for_cut = 2  # The second line is for the crown of the node below the partition.
+        # Without its own line, a crown seems to belong to the row above.
+        wanted = tuple(at for at, row in enumerate(picture.rows) if row.has_crown and at not in (0, *picture.cuts))
+        crowns = wanted if len(wanted) <= min(spare, free) - for_cut * len(picture.cuts) else ()
     # If the rows touch, a partition always gets its own line. Otherwise it can use the line between two rows.
     adds_line = distance == 1 or spare + 1 >= len(picture.cuts)
-    return _Spacing(top + max(0, spare - for_cut) // 2, distance, for_cut if adds_line else 0)
+    return _Spacing(top + max(0, spare - for_cut - len(crowns)) // 2, distance, for_cut if adds_line else 0, crowns)
 
 
 def _row_and_cut_lines(picture: Picture, spacing: _Spacing) -> tuple[tuple[int, ...], tuple[int, ...]]:
@@ -268,6 +276,7 @@ def _row_and_cut_lines(picture: Picture, spacing: _Spacing) -> tuple[tuple[int, 
         if place in picture.cuts:
             y += spacing.cut_lines
             cuts.append((ys[-1] + y) // 2)
+        y += place in spacing.crowns
         ys.append(y)
         y += spacing.distance
     return tuple(ys), tuple(cuts)
