@@ -17,7 +17,7 @@ from raftlab.core.machine import Machine
 from raftlab.core.model import CRASHED, PAUSED, REMOVED
 from raftlab.core.quorum import lease_age_us, lease_length_us
 from raftlab.core.widths import cells
-from raftlab.language import listed, tr, tr_as, tr_count
+from raftlab.language import listed, tr, tr_as
 from raftlab.scene.reach import config_of, groups, reached, runs, share_of
 from raftlab.scene.sheet import Box, Rows
 
@@ -125,9 +125,7 @@ def _remembers(table: Table, timeline: Timeline, position: int) -> Iterator[tupl
             yield (Box(_NONE, "muted"),)
             continue
         term, vote = (node.disk.term, node.disk.vote) if node.disk else (node.current_term, node.voted_for)
-        saved = tr_count(
-            "{saved} of {count} entry", "{saved} of {count} entries", node.log.last_index, saved=node.durable_index
-        )
+        saved = tr("saved entries: {saved} of {count}", saved=node.durable_index, count=node.log.last_index)
         yield (
             Box(tr("term {term}", term=term), "strong"),
             Box(tr("voted for {node}", node=vote) if vote else tr("no vote"), "strong"),

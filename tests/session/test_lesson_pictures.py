@@ -544,6 +544,25 @@ def test_a_lucky_guess_does_not_replace_the_search_in_a_hidden_log() -> None:
     assert "but you guessed" in show.play.verdict.words
 
 
+def test_the_search_in_a_hidden_log_must_begin_at_the_end() -> None:
+    show = at("log-replication", 12)
+
+    show.move("send 6")
+
+    assert "You skipped a check" in show.play.verdict.words
+
+
+def test_an_election_that_the_learner_starts_in_figure_8_plays_to_its_end() -> None:
+    show = at("figure-8", 7)
+
+    for command in (Crash("n1"), Restart("n5"), SetTimer("n5", 0)):
+        show.do(command)
+        show.finish()
+
+    assert not show.stops_early
+    assert "n5 is the leader" in show.play.verdict.words
+
+
 def test_a_client_finds_no_leader_during_a_handover() -> None:
     show = at("tuning", 7)
 
@@ -1160,7 +1179,7 @@ def test_a_table_shows_that_an_entry_is_only_in_memory() -> None:
     show.solve()
     show.finish()
 
-    assert [row[3].text for row in show.tables()] == [f"{count} of 1 entry" for count in (1, 1, 0)]
+    assert [row[3].text for row in show.tables()] == [f"saved entries: {count} of 1" for count in (1, 1, 0)]
 
 
 def test_the_hard_question_about_figure_8_shows_the_deletions_that_its_answer_explains() -> None:
@@ -1375,7 +1394,8 @@ def test_a_node_whose_vote_would_count_is_not_dashed_while_it_is_cut_off() -> No
 
 
 def test_a_long_label_gets_shorter_beside_a_crown_in_a_small_terminal() -> None:
-    lines = CellDrawing(80, 11, DARK).draw(at("joint-consensus", 11).players[0].scene()).lines()
+    # This height has no spare line, so the crown shares a line with a label.
+    lines = CellDrawing(80, 8, DARK).draw(at("joint-consensus", 11).players[0].scene()).lines()
 
     assert [it.split()[:2] for it in lines if "removed" in it] == [["removed", "n1"], ["▐▄█▄▌", "removed"]]
 

@@ -1256,7 +1256,7 @@ def test_no_bar_of_reached_nodes_distracts_from_the_explanation_of_a_task(step: 
         ("elections", "two-candidates", "say no to n5", "no: already"),
         ("elections", "two-candidates", "hears the winner", "When n5 hears"),
         ("figure-8", "term-four", "n1 becomes the leader", "n1 doesn't wait for n4's vote"),
-        ("figure-8", "save", "protect", "Send `y=4`."),
+        ("figure-8", "save", "Save", "Send `y=4`."),
         ("figure-8", "empty-entry", "no-op", "calls the empty entry"),
         ("figure-8", "empty-entry", "n1 sends an empty entry", "a dash"),
         ("joint-consensus", "two-candidates", "both win term 3?", "n1 and n4 both start"),
@@ -1268,7 +1268,7 @@ def test_no_bar_of_reached_nodes_distracts_from_the_explanation_of_a_task(step: 
         ("joint-consensus", "empty-node", "n3 is down", "n4 hasn't joined"),
         ("reads", "provoke", "A client asks", "a local read"),
         ("reads", "exam-restart", "n3 asks the others", "it can't hear n1"),
-        ("figure-8", "save", "protect", "`y=4`"),
+        ("figure-8", "save", "Save", "`y=4`"),
         ("figure-8", "on-four-of-five", "The answer is", "The answer is C: “No:"),
         ("figure-8", "votes-came-first", "n5 could erase it", "Why didn't the vote rule"),
     ],
@@ -1486,7 +1486,7 @@ def test_the_next_part_follows_a_solved_try_if_the_task_has_no_explanation() -> 
     [
         ("joint-consensus", "leader-crash", "In this cluster, a new leader first writes an empty entry"),
         ("joint-consensus", "remove-leader", "Then n1 steps down"),
-        ("figure-8", "save", "Goal: Wait until n1 commits `y=4`. Then crash n1, restart n5"),
+        ("figure-8", "save", "Goal: n1 is down, and n5 has the committed entry `x=2`"),
         ("elections", "two-candidates", "n3's vote hasn't reached n1 yet."),
     ],
 )
