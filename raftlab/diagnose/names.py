@@ -14,7 +14,8 @@ SignName = Literal[
     # `inference` adds these signs. With "line", `history` finds all signs in a node's own log lines.
     "down", "line", "new-leader", "own-cluster", "search", "wiped",
     # The patterns in `playbook` find these signs in log lines. They also find signs that only kinds.yaml uses.
-    "access-denied", "address-updated", "alarm-removed", "already-bootstrapped", "already-running", "auth-enabled", "cleanup-fails",
+    "access-denied", "address-updated", "alarm-removed", "already-bootstrapped", "already-running", "auth-enabled",
+    "cleanup-fails",
     "client-expired", "connected", "connection-broke", "connection-rejected", "database-opened", "default-directory",
     "defragmented", "disconnected", "entries-missing", "error", "fatal", "files-gone", "flags", "forced-new-cluster",
     "heartbeat-late", "inconsistent-data", "jwt-options", "key-usage", "lost-leader", "member-change-refused",

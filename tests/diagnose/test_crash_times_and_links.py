@@ -50,7 +50,7 @@ def test_a_start_that_undoes_a_change_is_reported_once(tmp_path: Path) -> None:
     text = answer(f"{change}; 12 bc fails wal: crc mismatch; {repair}", tmp_path)
 
     assert "with its earlier value" in text
-    assert "start again" not in text
+    assert "started again" not in text
 
 
 @pytest.mark.parametrize(("delay", "headline"), [("200ms", "b answered slowly"), ("3s", "a was probably paused")])

@@ -49,7 +49,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "typo-then-restored", "typo-restored-and-added", "locked-at-another-address", "two-moved-with-a-leader",
 "added-voter-then-leader-returns", "removed-and-added-again",
 "expired-then-killed", "typo-in-a-replacement",
-"cut-off-while-one-is-down", "cut-off-then-killed",
+"cut-off-while-one-is-down", "cut-off-then-killed", "killed-during-starts",
 "all-quotas-lowered", "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 "cut-off-after-the-step-down" is "cut-off-while-one-is-down", but n2's first election comes one second later.
@@ -79,13 +79,15 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("added-voter-and-stopped-leader", "n3, was stopped with a signal, so leader n2", "test the connection from"),
         ("expired-then-killed", "write. At 19:22:39, n1 and n2 work with other nodes again", "didn't answer"),
         ("expired-then-killed", "Find out why n1 and n2 stopped", "First follow the advice"),
-        ("typo-in-a-replacement", "first: If no node should have the address http://127.0.0.1:31169", "first: List"),
+        ("typo-in-a-replacement", "first: If http://127.0.0.1:31169 is a mistake", "first: List"),
         ("wrong-cluster-across-a-gap", "The files show different cluster IDs from", "crashed or was killed"),
         ("cut-off-while-one-is-down", "first: Test the connection from n2 to n3", "Check that n1 and n3 are running"),
-        ("cut-off-after-the-step-down", "They elected n3 as the leader without n2", "n2 could not reach n1"),
+        ("cut-off-after-the-step-down", "n3 became the leader without n2", "n2 could not reach n1"),
         ("cut-off-then-killed", "After a restart, it followed a leader again at 19:46:10", "Do this first"),
         ("cut-off-then-killed", "1. Look for changes of the firewall", "still has no leader"),
         ("short-databases-repaired", "04:26:47  n1 restarts. Its log file", "04:28:47  n2 restarts. Its log file"),
+        ("cut-off-then-killed", "Also found: n1 crashed or was killed", "Also found: n1 was probably cut off"),
+        ("killed-during-starts", "happened at least 6 times", "seems to be over"),
         ("only-the-moved-node", "first: n3 has the new peer URL", "first: If you didn't plan"),
         ("only-the-follower-of-a-copy", "Perhaps a second process used n2's ID", "n2 was no longer the leader"),
         ("voter-added-long-before", "n3, was stopped with a signal, so leader n1", "Also found"),
@@ -99,7 +101,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("new-databases-never-restored", "first: If n4 and n5 are still down", "first: Before you add a node"),
         ("last-containers-replaced-and-alone", "n2 seems to lead the cluster of n2 and n3", "n2 was removed"),
         ("last-containers-hide-an-alarm", "An alarm from before these files can still be on", "seems to be over"),
-        ("restored-without-the-added-node", "The restored cluster doesn't contain 91f3aa", "was a mistake: Somebody"),
+        ("restored-without-the-added-node", "The restored cluster doesn't contain 91f3aa", "was a mistake. Somebody"),
         ("late-leader-is-removed", "whether somebody removed n1 on purpose", "Check whether n1 gets enough CPU"),
         ("others-join-the-restored", "Keep each old data directory", "Stop n1, remove it"),
         ("last-containers-alarm-removed", "This began at 19:31:49 or earlier", "Nobody could write from"),
@@ -116,7 +118,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("typo-then-crash", "first: If n3 is still down, start it", "first: Correct the address"),
         ("typo-then-crash", "Also found: n3 and n4 were down", "Also found: Somebody added"),
         ("alone-full-and-added-voter", "2. Restart n3 with the same", "2. Ask your team"),
-        ("wrong-directory-stuck", "Later, at 09:00:05, n1 starts again", "n3 start again"),
+        ("wrong-directory-stuck", "Later, at 09:00:05, n1 starts again", "n3 have started again"),
         ("full-cluster-loses-a-node/n3*", "undo it on n3, and restart it. Then remove", "first: Save"),
         ("upgrade-then-silent-node", "first: Check that c631a9 is running", "first: Ask your team"),
         ("all-quotas-lowered", "undo it on n1, n2 and n3", "If writes succeed again"),
@@ -134,7 +136,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("locked-at-another-address", "nc -vz 127.97.13.2 2380", "nc -vz 127.97.13.12"),
         ("two-moved-with-a-leader", "n1 probably still has a majority", "no proof"),
         ("added-voter-then-leader-returns", "Also found: Leader n2 probably crashed", "If n2 was running"),
-        ("removed-and-added-again", "Somebody has added n2 again", "If somebody has already added"),
+        ("removed-and-added-again", "Somebody has added n2 again", "has joined the cluster again"),
         ("full-and-one-down", "5. If n3 is still down, start it", "5. Shrink"),
         ("copy-of-the-leader", "can't tell whether n2 still has a majority", "with a majority"),
         ("last-containers-two-wiped", "n2 and n3 started without their data and formed a", "whether the cluster is"),
@@ -214,7 +216,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("dns-server-gone", "repair DNS", "another problem"),
         ("full-disk-then-restore", "disk was full", "start n3 with its old data"),
         ("dns-after-add", "n1, n2 and n3 could not reach the DNS server", "n4 starts again"),
-        ("full-disk-then-wiped", "This step is for an earlier error", "Follow the rest of that advice"),
+        ("full-disk-then-wiped", "This node had another error earlier", "The other steps for that error"),
         ("two-wrong-host-names", "n2 still seems to have a similar problem", "another problem"),
         ("two-replaced", "n2 and n3 joined the cluster again after their removal", "is down"),
         ("only-warnings-with-restart", "dc7a4b probably crashed", "was running, but"),
@@ -527,15 +529,23 @@ def test_a_node_is_not_down_while_its_shutdown_still_holds_the_port(tmp_path: Pa
     assert "no leader" not in text
 
 
-@pytest.mark.parametrize(("last_line", "are_down"), [(1400, True), (1340, False)])
+@pytest.mark.parametrize(("last_line", "were_down"), [(1340, False), (1400, True), (None, True)])
 def test_nodes_that_were_cut_off_are_down_if_their_ports_stay_closed(
-    last_line: int, are_down: bool, tmp_path: Path
+    last_line: int | None, were_down: bool, tmp_path: Path
 ) -> None:
     for file in (OUTAGES.parent / "during-repairs" / "expired-then-killed").iterdir():
-        lines = gzip.decompress(file.read_bytes()).splitlines(keepends=True)[: last_line if "n3" in file.name else None]
-        (tmp_path / file.stem).write_bytes(b"".join(it for it in lines if b"T19:22:" not in it))
+        lines = gzip.decompress(file.read_bytes()).splitlines(keepends=True)
+        kept = lines[:last_line] if "n3" in file.name else takewhile(lambda it: b"T19:22:" not in it, lines)
+        (tmp_path / file.stem).write_bytes(b"".join(kept))
 
-    assert ("n1 and n2 are down" in as_text(diagnosed(tmp_path), 900)) == are_down
+    assert ("n1 and n2 were down" in as_text(diagnosed(tmp_path), 900)) == were_down
+
+
+def test_the_advice_has_no_rebuild_if_a_node_without_a_log_file_has_won(tmp_path: Path) -> None:
+    text = as_text(diagnosed(partial("cut-off-while-one-is-down", {"n1": 0, "n2": 0}, tmp_path)), 900)
+
+    assert "became the leader without n2" in text
+    assert "rebuild" not in text
 
 
 def partial(folder: str, first_lines: dict[str, int], target: Path) -> Path:

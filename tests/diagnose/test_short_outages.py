@@ -267,7 +267,7 @@ def test_a_command_has_the_id_of_a_node_that_has_no_name(tmp_path: Path) -> None
         (f"{EMPTIED}; 60 c starts 3", "choose c's cluster", "Remove `--force"),
         (BOTH_LOCKED, "^The starts of b and c were blocked.*to the end of the files", "Also found"),
         (f"{BOTH_LOCKED}; 30 bc starts 2; 31 a leads 3; 31 b follows a 3", "be over. At 02:00", "over. Next"),
-        (f"{BOTH_LOCKED}; 30 bc starts 2; 31 a leads 3", "no longer blocked.*no leader", "Also found|start again"),
+        (f"{BOTH_LOCKED}; 30 bc starts 2; 31 a leads 3", "no longer blocked.*no leader", "Also found|started again"),
         (f"{FORCED}; 40 c fails error validating peerURLs Name:a RemovedMemberIDs", "Don't rebuild", "choose c's"),
         ("0 c voters 10 11 12; 11 c forces; 11 c starts 2; 30 c stops; 40 c starts 0", "Don't rebuild", "choose c's"),
         ("0 a voters 10 11 12; 1 a leads 2", "no log lines from b or c", "b and c"),

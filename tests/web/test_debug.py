@@ -363,7 +363,7 @@ def test_the_search_goes_on_at_the_start_and_a_stopped_node_has_not_crashed():
 def test_the_table_of_nodes_shows_no_old_state(outage, step, rows):
     reader = dropped(*sorted((OUTAGES / outage).iterdir()))
     if outage == "removed-35":  # This step isn't in the main finding.
-        reader.use("n1 restarted after its removal, so the cluster refused it.")
+        reader.use("n1 was removed, so the cluster refused it at its restart.")
 
     reader.use(step)
     reader.use("Nodes")
@@ -1162,7 +1162,7 @@ def test_a_process_with_a_copy_of_the_data_does_not_change_the_state_of_the_owne
 
 def test_the_commit_index_of_a_real_node_does_not_fall_to_0_when_it_stops():
     reader = outage("removedown-35")
-    reader.use("e1 restarted after its removal, so the cluster refused it.")
+    reader.use("e1 was removed, so the cluster refused it at its restart.")
 
     assert node_row(reader, "status")[0].endswith("down")
     assert not any(it.startswith("commit index10 0") for it in texts(reader, "tr"))
@@ -1170,7 +1170,7 @@ def test_the_commit_index_of_a_real_node_does_not_fall_to_0_when_it_stops():
 
 def test_a_removed_node_is_not_described_as_a_learner():
     reader = outage("removedown-35")
-    reader.use("e1 restarted after its removal, so the cluster refused it.")
+    reader.use("e1 was removed, so the cluster refused it at its restart.")
     reader.use("e1 restarts with its old data.")
 
     assert "e1 is not a voter." in reader.view.text

@@ -151,7 +151,8 @@ def _with_earlier_error(known: Evidence, main: Finding, others: list[Finding]) -
 def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Finding:
     """If the files end without a majority, add the advice for lost disks. A stopped node can be lost, too."""
     ending, history = known.ending, known.history
-    is_about_majority = main.kind in (*WITHOUT_MAJORITY, "needed-voter-removed")
+    has_their_leader = any(it.has("their_leader") for it in known.outcomes)
+    is_about_majority = main.kind in (*WITHOUT_MAJORITY, "needed-voter-removed") and not has_their_leader
     is_lost = ending.cannot_commit or ending.voters_lost or (is_about_majority and ending.no_leader)
     stops = [history.final_stop(it) for it in ending.down]
     is_experiment = stops and all(it and it.position in history.commanded for it in stops)

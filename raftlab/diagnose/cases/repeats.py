@@ -146,7 +146,7 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
             return not case.has("new_leader")
         case "old-ca", "rolling-restart" | "stopped":
             return {*case.nodes} <= {*main.others} and case.start_us <= main.marks["start"].at_us
-        case _, "killed" if case.node == main.node and main.start_us < case.start_us and _is_stop_for_a_repair(case):
+        case _, "killed" if _is_stop_for_a_repair(main, case):
             return True
         case "new-voter-missing", "unreachable" if never_answered(case.history, case.node):
             return case.node in (*main.nodes, *main.membership.new_voter)
@@ -164,14 +164,16 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
     return is_included and main.start_us - SAME_TROUBLE < case.start_us < max(main.start_us + SAME_TROUBLE, main.end_us)
 
 
-def _is_stop_for_a_repair(case: Case) -> bool:
-    """Return whether an etcd node ends before it has found a leader, and finds one after its quick restart.
+def _is_stop_for_a_repair(main: Case, case: Case) -> bool:
+    """Return whether the main case's node ends before it has found a leader, and its last start repairs it.
 
     Until its start is complete, etcd logs no signal. So such an end is no sign of a crash.
     """
     history, node = case.history, case.node
+    if kinds()[main.kind].until != "works-again" or node != main.node or case.start_us < main.start_us:
+        return False
     start = history.last("started", node, end_us=case.start_us - SLACK)
-    if not (history.is_etcd and start and case.is_back) or case.end_us > case.start_us + SAME_TROUBLE:
+    if not (history.is_etcd and start and case.is_back) or history.last("down", node) is not case.first:
         return False
     has_worked = any(history.first(it, node, start.at_us, case.start_us - SLACK) for it in ("follows", "leads"))
     return not has_worked and bool(history.first("follows", history.newest_name(node), case.end_us))

@@ -12,7 +12,7 @@ SPLIT: Final = (
 )
 SIDE: Final = (
     tr("{?has_too_few}The cluster of {nodes} can't accept writes: {down} <down:is|are> down."),
-    tr("{?has_too_few}The cluster of {nodes} can't accept writes: {moved} now <moved:belongs|belong> to another cluster."),
+    tr("{?has_too_few}The cluster of {nodes} can't accept writes: {moved} <moved:is|are> in another cluster."),
     tr("{?has_alarm}An alarm seems to be on in the cluster of {nodes}, so this cluster refuses each `put`."),
     tr("{?is_alone}{leader} seems to lead a cluster in which it is the only voter."),
     tr("{?silent}In the cluster of {nodes}, the last known leader is {leader}."),

@@ -48,6 +48,9 @@ def downs(history: ClusterHistory, node: str, own: list[Sign]) -> list[Sign]:
         down.end_us, down.marks["back"] = contact.at_us, replace(contact, node=node)
     elif not (down or contact) and (last := _end_after_the_file(history, node, started_us)):
         found.append(last)
+    elif not down and contact and (refusal := _port_closes_after_the_file(history, node, started_us, contact.at_us)):
+        down = _down(history, node, refusal, "unknown", unseen=True)
+        found.append(replace(down, end_us=contact.at_us, marks={"back": replace(contact, node=node)}))
     return found
 
 
@@ -228,17 +231,17 @@ def _end_after_the_file(history: ClusterHistory, node: str, started_us: int) -> 
         for sign in history.all("unreachable", start.node, start.at_us, start.at_us + REPORT_DELAY):
             if _finds_closed_port(history, sign, node):
                 return _down(history, node, sign, "unknown", unseen=True)
-    refusal = _port_closes_after_the_file(history, node, started_us)
+    refusal = _port_closes_after_the_file(history, node, started_us, EVER)
     return _down(history, node, refusal, "unknown", unseen=True) if refusal else None
 
 
-def _port_closes_after_the_file(history: ClusterHistory, node: str, started_us: int) -> Sign | None:
+def _port_closes_after_the_file(history: ClusterHistory, node: str, started_us: int, end_us: int) -> Sign | None:
     """Return the first refused connection, if the node's port closes soon after its last line and stays closed.
 
     A node that is already cut off has no connection that could break when its process ends.
     """
     last_us = history.last_us[node]
-    signs = history.about("unreachable", node, started_us + 2 * REPORT_DELAY)  # etcd repeats old errors for a while.
+    signs = history.about("unreachable", node, started_us + 2 * REPORT_DELAY, end_us)  # etcd can repeat an old error.
     refusals = [it for it in signs if _finds_closed_port(history, it, node)]
     is_proof = refusals and last_us < refusals[0].at_us < last_us + 2 * REPORT_DELAY < refusals[-1].at_us
     return refusals[0] if is_proof else None

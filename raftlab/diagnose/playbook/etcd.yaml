@@ -199,9 +199,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!back}If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
       purpose: add-node
       command: etcdctl member add {name} --peer-urls={peer_url}
-      reason: "If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Move {node}'s old data directory to another place. Start {node} with the settings that this command prints."
+      reason: "Then move {node}'s old data directory to another place, and start {node} with the settings that this command prints. If the command fails with `unhealthy cluster`, repeat it after 10 s."
     - text: "{?back}{?has_returned}Somebody has added {node} again. Check that all nodes are healthy."
-    - text: "{?back}{?!has_returned}If somebody has already added {node} again, keep its data. Otherwise, if you still need {node}, add it with an empty data directory."
+    - text: "{?back}{?!has_returned}If {node} has joined the cluster again, keep its new data. If {node} hasn't joined and you need it, start it with an empty data directory. Before this start, somebody must add {node} to the cluster again."
   two-voters:
     - text: Add a new node as the third voter. Its data directory must be empty. Start it with `--initial-cluster-state=existing`.
       purpose: add-node
@@ -392,7 +392,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
           reason: |-
-            Each WAL can have confirmed writes that no database has. If a node has run with `--force-new-cluster`, or with empty, older or restored data, use one directory at a time. Run both commands and the script again for each directory. Begin with the data of the original cluster. In all other cases, name the old directories of all nodes in one command: `dir1 dir2 dir3`. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
+            Each WAL can have confirmed writes that no database has. During this outage, did a node run with `--force-new-cluster`, or with empty, older or restored data? If not, write the old directories of all nodes instead of OLD_DIR: `dir1 dir2 dir3`. If so, run both commands and the script once for each old directory. Begin with the data of the original cluster. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
             Lines that begin with `#` don't run. But perhaps etcd has confirmed some of these writes. A comment says why raftlab isn't sure. If your clients need such a write, remove its `#`. If two clusters have changed the same key, only your clients know which value is right.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
         - <<: *last-writes
@@ -1190,11 +1190,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?cannot_commit}{?is_second_voter}If no node can ever use {stored_url}, for example because of a typing mistake, rebuild the cluster without {node}. The steps for a rebuild are under “Also found”. Do them now: begin with the first step that says “rebuild”."
       purpose: drop-new-voter
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
-    - text: "{?enough}If no node should have the address {stored_url}, find its line in the list of the nodes, and correct the address. Then start {node}."
+    - text: "{?enough}If {stored_url} is a mistake, find its line in the list of the nodes, and correct the address. Then start {node}."
       command: |-
         etcdctl member list -w table
         etcdctl member update ID --peer-urls=PEER_URL
-    - text: "{?enough}If {stored_url} is right, copy all names and peer URLs from that list to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`. Then start {node}."
+    - text: "{?enough}If {stored_url} is right, copy all names and peer URLs from `etcdctl member list` to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`. Then start {node}."
       is_fallback: true
       reason: "A line without a name shows a node that was added, but has never joined. If this is {node}, use {node}'s own name. Run `etcdctl member add` only if no line belongs to {node}."
     - &copy-urls

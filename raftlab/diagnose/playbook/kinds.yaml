@@ -661,7 +661,7 @@ removed-still-running:
   unless: [old-id, forced-new-cluster]
   headline:
     - "{?weak_evidence}{node} restarted, and stopped with the message that it was removed. raftlab found no other sign of this removal."
-    - "{node} restarted after its removal, so the cluster refused it."
+    - "{node} was removed, so the cluster refused it at its restart."
   effect: "{node} stops itself at {end}."
   steps:
     shut_out: ["{?weak_evidence}{node} logs that it was removed, and stops.", "The cluster refuses {node}, and {node} stops itself."]
@@ -1585,7 +1585,7 @@ no-majority:
   add: [add_other_candidates, add_time_without_any_leader, add_voter_that_never_ran, add_silent_voter, add_leader_without_the_node]
   unless: [node, no-majority, majority-lost, all-ended, cut, pause, rare-heartbeats, no-shared-cipher, no-shared-version]
   headline:
-    - "{node} was probably cut off from the other nodes. They elected {their_leader} as the leader without {node}."
+    - "{node} was probably cut off from the majority. {their_leader} became the leader without {node}."
     - "{?lost_majority}Leader {node} lost its majority: {silent} didn't answer."
     - "{?lost_majority}{node} lost its majority and stepped down."
     - "Somebody added voter {new_voter}, but it didn't answer. Then leader {leader_down} went down. That left {reached} of {size} voters: too few for a majority."

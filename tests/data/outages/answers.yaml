@@ -135,8 +135,8 @@ port-34:
 - 'n3 failed to start at least 3 times: 127.83.6.3:2379 was already in use.'
 removed-35:
 - n1 was removed and n2 was down, so the cluster lost its majority.
-- n1 restarted after its removal, so the cluster refused it.
-- n2 restarted after its removal, so the cluster refused it.
+- n1 was removed, so the cluster refused it at its restart.
+- n2 was removed, so the cluster refused it at its restart.
 restore-35:
 - At first, only n3 was restored from a snapshot. So the other nodes ignored n3.
 - n1, n2 and n3 started from a restored snapshot.
@@ -289,7 +289,7 @@ copykill-34:
 - n2 sent heartbeats too late. Perhaps its CPU or its disk was overloaded.
 removedown-35:
 - e1 was removed and e3 was down, so the cluster lost its majority.
-- e1 restarted after its removal, so the cluster refused it.
+- e1 was removed, so the cluster refused it at its restart.
 twodamaged-34:
 - "e2 and e3 stopped: some of their data files seemed to be damaged or missing."
 slowlinks-34:
