@@ -143,9 +143,25 @@ def test_the_cross_of_a_broken_link_is_far_from_a_vote(step: str, sentence: str)
 
 def test_the_cross_of_a_broken_link_is_beside_a_pre_vote() -> None:
     found = shapes(slide("partial-partitions", "deaf-again", "n3 is deaf and keeps asking"))
-    label = next(it for it in found.values() if isinstance(it, Box) and "n3" in it.key and "n2" in it.key)
 
-    assert max(found["broken n1 n3 cross"].points[::2]) < label.x
+    assert max(found["broken n1 n3 cross"].points[::2]) < found["n2 request"].x
+
+
+def test_a_pre_vote_of_a_deaf_node_runs_beside_its_broken_way_back() -> None:
+    found = shapes(slide("partial-partitions", "deaf-again", "n3 is deaf and keeps asking"))
+    request = next(it for key, it in found.items() if key.startswith("arrow n3 n2") and isinstance(it, Path))
+
+    assert min(found["broken n2 n3 cross"].points[1::2]) > request.points[-1] + 36
+
+
+def test_the_nodes_keep_their_places_on_the_map_after_a_repair() -> None:
+    before, after = (
+        {key: (it.x, it.y) for key, it in found.items() if key.startswith("network ") and isinstance(it, Circle)}
+        for found in (shapes(slide("partial-partitions", "exam-repair", it)) for it in ("Now even", "n3 reaches n4"))
+    )
+
+    assert len(before) == 5
+    assert before == after
 
 
 def test_each_link_to_one_node_has_its_own_end() -> None:
@@ -171,6 +187,13 @@ def test_a_map_replaces_a_bundle_of_working_links(sentence: str) -> None:
 
 def test_the_working_links_stay_between_the_rows_if_the_map_has_no_room() -> None:
     assert "link n3 n4" in shapes(slide("partial-partitions", "exam-repair", "n3 asks the others"))
+
+
+def test_the_only_broken_link_inside_a_part_of_the_network_is_also_between_the_rows() -> None:
+    before, after = (slide("partial-partitions", "exam-repair", it) for it in ("Now even more", "n3 reaches n4"))
+
+    assert "broken n3 n4 cross" in shapes(before)
+    assert "broken n3 n4 cross" not in shapes(after)
 
 
 def test_frames_mark_the_nodes_that_two_majorities_share() -> None:

@@ -13,6 +13,7 @@ from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.measure import fits_one_line
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Text
+from raftlab.scene.story.faults.majority import weak_leader
 from raftlab.scene.story.observers import find_beats
 from raftlab.session.opening import open_scenario, scenario_names
 from raftlab.session.parts import recorded, scenario_part
@@ -374,19 +375,27 @@ HALVES = "/ 1 2 3 enter"
     [
         ("exactly-once", "Now entries 2 and 3", "w", "This also commits the older entry 2."),
         ("exactly-once", "Now entries 2 and 3", "2 c > > > > > > 1 r", "commits the older entry 2 and entry 3."),
-        (SINGLE, "removes n3", "/ 1 3 enter", "can't reach n2 and n4. Leader n1 reaches no majority"),
+        (SINGLE, "removes n3", "/ 1 3 enter", "can't reach n2 and n4. Leader n1 reaches too few voters"),
         (SINGLE, "counts n4", "2 c 1 c", "No running node uses n1's new list of voters. Too few voters still run."),
         (SINGLE, "removes n3", "1 c", "No running node uses n1's new list of voters. A majority still runs."),
         (JOINT, "n1 adds entry 4", HALVES, "no vote from an old voter. It needs votes from 2 old voters."),
         (JOINT, "n1 adds entry 4", HALVES, "n1 has no votes. It isn't in its own list of voters."),
         (JOINT, "no longer counts itself", "1 c", "Enough old and new voters still run."),
         (JOINT, "Can n1 commit", "5 c", 'n1 commits "old+new". Now n1 can add an entry'),
+        (JOINT, "Can n1 commit", "5 c 6 c", "Leader n1 reaches too few new voters to commit"),
+        (JOINT, "First, n4", "2 c 3 c", "Leader n1 reaches too few old voters to commit"),
         (SINGLE, "commits the new list", "1 c", "3 of 4 nodes still run. That is a majority."),
         (SINGLE, "starts to send", "4 c", "n2 and n3 do not have the leader's newest entry yet."),
     ],
 )
 def test_a_what_if_says_which_voters_and_entries_count(name: str, caption: str, keys: str, words: str) -> None:
     assert any(words in it for it in captions_after(name, caption, keys))
+
+
+def test_a_leader_that_reaches_most_nodes_can_still_reach_too_few_voters() -> None:
+    cluster = presenter_after(JOINT, "no longer counts itself", "5 c 6 c").player.state()
+
+    assert weak_leader(cluster) == "Leader n1 reaches too few voters to commit new entries."
 
 
 def test_a_crash_gets_no_verdict_if_a_list_on_its_way_can_change_the_majority() -> None:

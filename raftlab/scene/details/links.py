@@ -55,9 +55,15 @@ def with_working_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 
 def with_map_of_links(picture: Picture) -> Picture:
-    """Return the picture with its working links on a map, because a hall can't follow a bundle of curves."""
-    fits = len(picture.rows) <= MOST_ON_MAP and not picture.one_way  # The map has no arrows.
-    return replace(picture, on_map=picture.working) if picture.working and fits else picture
+    """Return the picture with its working links on a map, because a hall can't follow a bundle of curves.
+
+    If only one broken link crosses no partition line, the rows show it. Otherwise its nodes would look connected.
+    """
+    if not picture.working or len(picture.rows) > MOST_ON_MAP or picture.one_way:  # The map has no arrows.
+        return picture
+    side = picture.sides()
+    broken = tuple((a, b) for a, b in combinations(side, 2) if side[a] == side[b] and (a, b) not in picture.working)
+    return replace(picture, on_map=picture.working, broken=broken if len(broken) == 1 else picture.broken)
 
 
 def _without_arrows(picture: Picture) -> Picture:
@@ -71,7 +77,7 @@ def _with_links(picture: Picture, cluster: Cluster) -> Picture:
     broken = [(a, b) for a, b in links if is_cut(a, b) or is_cut(b, a)]
     working = tuple(it for it in links if it not in broken)
     asked = [{bar.node, name} for bar in picture.bars for name in bar.asked]
-    if len(broken) > 1 and all(set(it) in asked for it in broken):  # The requests of a deaf candidate still arrive.
+    if len(broken) > 1 and sum(set(it) not in asked for it in broken) <= 1:  # A deaf candidate's requests arrive.
         return replace(picture, broken=tuple(broken), one_way=_one_way(broken, cluster))
     if len(broken) > 1:  # The arrows of an election leave room for only one link.
         picture = _without_arrows(picture)

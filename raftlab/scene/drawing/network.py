@@ -54,6 +54,7 @@ def draw_network(layout: Layout) -> list[Shape]:
 def _ring(names: tuple[str, ...], links: tuple[tuple[str, str], ...]) -> tuple[str, ...]:
     """Return the order of the nodes in which the fewest links cross. The best connected node is first.
 
+    In a tie, the last node wins. This could be better, because a change of the links can still turn the ring.
     We try all orders, so there must be at most `picture.MOST_ON_MAP` nodes.
     """
 
@@ -61,5 +62,5 @@ def _ring(names: tuple[str, ...], links: tuple[tuple[str, str], ...]) -> tuple[s
         ends = sorted(sorted(map(ring.index, it)) for it in links)
         return sum(a < c < b < d for (a, b), (c, d) in combinations(ends, 2))
 
-    first = max(names, key=lambda name: sum(name in it for it in links))
+    first = max(reversed(names), key=lambda name: sum(name in it for it in links))
     return min(((first, *it) for it in permutations(name for name in names if name != first)), key=crossings)

@@ -1,7 +1,7 @@
 # Like the scenario joint-consensus, but all nodes get "old+new" at the same time.
 title: Replace all three nodes
 topic: members
-teaches: Joint consensus can safely replace all voters. During the change, a commit needs both 2 of 3 old voters and 2 of 3 new voters.
+teaches: Joint consensus can safely replace all voters. While the leader uses both lists of voters, a commit needs a majority of each list.
 nodes: 3
 seed: 7
 until: 4s

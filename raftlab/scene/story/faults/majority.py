@@ -28,6 +28,11 @@ if TYPE_CHECKING:
 
 
 _NO_PART_HAS_BOTH: Final = tr("No part of the network has a majority of both the old voters and the new voters.")
+_WEAK_LEADER: Final = {
+    "old": tr("Leader {leader} reaches too few old voters to commit new entries."),
+    "new": tr("Leader {leader} reaches too few new voters to commit new entries."),
+    "": tr("Leader {leader} reaches too few voters to commit new entries."),
+}
 _NAMED_SIDE: Final = 5
 """The reason has room for the names of this many nodes."""
 
@@ -47,6 +52,9 @@ def weak_leader(cluster: Cluster) -> str:
     leader = cluster.leader()
     if not leader or not runs(cluster, leader.name) or is_quorum(configuration(cluster), reached(cluster, leader.name)):
         return ""
+    _, total, group = weakest(configuration(cluster), reached(cluster, leader.name))
+    if group or total < len(cluster.nodes):  # A majority of all nodes can be too few.
+        return _WEAK_LEADER[group].format(leader=leader.name)
     return tr("Leader {leader} reaches no majority, so it can't commit new entries.", leader=leader.name)
 
 
