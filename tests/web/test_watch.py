@@ -165,7 +165,7 @@ def test_clicks_give_a_command_that_a_link_repeats_and_undo_takes_back(clicks, c
 
 def test_a_lesson_offers_only_the_commands_of_its_step():
     step = next(it for it in open_lesson("quorum-math")[0].steps if "crash" in it.allow)
-    buttons = Acting(None, None, step=lambda: step).view().text
+    buttons = Acting(at("quorum-math", 2).play.session.state, None, step=lambda: step).view().text
     assert "Crash a node" in buttons
     assert "More" not in buttons
 
