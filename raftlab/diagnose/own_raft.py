@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from raftlab.core.events import InvariantBroken
+from raftlab.core.events import Event, InvariantBroken
 from raftlab.core.model import CRASHED, LEADER, UNKNOWN
 from raftlab.core.times import format_clock
 from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
@@ -77,7 +77,13 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
     logs = {name: it.log for name, it in nodes.items()}
     last = {name: it.committed_at_crash if it.status is CRASHED else it.commit_index for name, it in nodes.items()}
     commits = {name: it for name, it in last.items() if it is not UNKNOWN}
-    facts = Facts(list(timeline.events(0, len(timeline))), logs, timeline.header.has_real_times)
+    events = list(timeline.events(0, len(timeline)))
+
+    def place(event: Event) -> str:
+        origin = timeline.origin(events.index(event))
+        return f"{origin.file}:{origin.line}" if origin else ""
+
+    facts = Facts(events, logs, timeline.header.has_real_times, place)
     advice = advice_for(facts)
     hint, guess = advice.before_facts(has_failed=None), advice.after_facts(has_failed=None)
     ends = (

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from functools import partial
 from itertools import takewhile
 from pathlib import Path
 from typing import Any, Final
@@ -131,7 +132,8 @@ def check(*paths: Path | str) -> Answer:
     logs = {it.node: it.log for it in states}
     commits = {it.node: it.commit for it in states if not it.dead}
     has_leader = any(type(it) is BecameLeader for it in trace.events)
-    facts = Facts(trace.events, logs, recording.has_clock) if has_leader and not broken else None
+    place = partial(recording.place_of_event, trace)
+    facts = Facts(trace.events, logs, recording.has_clock, place) if has_leader and not broken else None
     summary = facts.summary() if facts else ""
     if recording.clusters > 1 and not broken:
         scope = tr("The next numbers are for the last cluster.") if summary else ""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from itertools import dropwhile, groupby, pairwise
 from typing import TYPE_CHECKING, Final
 
@@ -10,10 +9,10 @@ from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
 from raftlab.core.quorum import majority
-from raftlab.language import listed, tr
+from raftlab.language import listed, sentences, tr
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Mapping, Sequence
 
     from raftlab.core.log import Log
     from raftlab.own_raft.facts import Facts
@@ -41,10 +40,12 @@ def many_winners(facts: Facts) -> str:
 
 def refused_votes_at_end(facts: Facts) -> str:
     """Return advice about refused votes after the last win."""
-    return refused_votes(facts.events, facts.logs, facts.next_term)
+    return refused_votes(facts.events, facts.logs, facts.next_term, facts.place)
 
 
-def refused_votes(events: Sequence[e.Event], logs: Mapping[str, Log], first: int) -> str:
+def refused_votes(
+    events: Sequence[e.Event], logs: Mapping[str, Log], first: int, place: Callable[[e.Event], str]
+) -> str:
     """Return advice if a node never votes for a candidate whose log is up to date, from the term `first` on."""
     candidates: dict[int, list[str]] = {}
     log_changes: dict[str | None, int] = {}  # the position of each node's last change of its log
@@ -58,29 +59,41 @@ def refused_votes(events: Sequence[e.Event], logs: Mapping[str, Log], first: int
     votes |= {(it.node, it.term): it.vote for it in events if type(it) is e.NodeObserved and isinstance(it.vote, str)}
     voters = {node for node, _ in votes}
     given = {(node, candidate) for (node, term), candidate in votes.items() if term >= first}
-    refusals: Counter[tuple[str, str]] = Counter()
+    refusals: dict[tuple[str, str], list[e.Event]] = {}
     for at, event in enumerate(events):
         # With two candidates, the node can have heard only from the one whose log is behind.
         if type(event) is e.TermAdvanced and len(candidates.get(event.term, ())) == 1:
             node, candidate = str(event.node), candidates[event.term][0]
             has_last_logs = at > max(log_changes.get(node, 0), log_changes.get(candidate, 0))
             if has_last_logs and node != candidate and node in voters and (node, event.term) not in votes:
-                refusals[node, candidate] += 1
-    for (node, candidate), count in refusals.most_common():
+                refusals.setdefault((node, candidate), []).append(event)
+    for (node, candidate), new_terms in sorted(refusals.items(), key=lambda it: -len(it[1])):
         own, other = ((logs[it].last_term, logs[it].last_index) for it in (node, candidate))
         is_up_to_date = UNKNOWN not in (*own, *other) and own <= other
-        if count >= _MANY_REFUSALS and is_up_to_date and (node, candidate) not in given:
-            return tr(
+        if len(new_terms) >= _MANY_REFUSALS and is_up_to_date and (node, candidate) not in given:
+            fact = tr(
                 "In {count} terms without a winner, {candidate} is the only candidate, and {node} reaches the same "
-                "term. But {node} doesn't vote for {candidate}, although the log of {candidate} is not behind its own "
-                "log. Check how your code compares the logs in RequestVote. First compare the terms of the last "
-                "entries. Only if they are equal, compare the lengths. An equal log gets the vote, so write `>=`, not "
-                "`>`. Also check the `lastLogIndex` and `lastLogTerm` that the candidate sends.",
-                count=count,
-                node=node,
-                candidate=candidate,
+                "term. But {node} doesn't vote for {candidate} (for example at {place})."
+            ).format(count=len(new_terms), node=node, candidate=candidate, place=place(new_terms[-1]))
+            advice = tr(
+                "So the log of {candidate} is new enough for this vote. Check how your code compares the logs in "
+                "RequestVote. First compare the terms of the last entries. Only if they are equal, compare the lengths."
+            ).format(candidate=candidate)
+            return sentences(
+                fact,
+                *(_last_entry(it, logs[it]) for it in (candidate, node)),
+                advice,
+                tr("An equal log gets the vote, so write `>=`, not `>`.") if own == other else "",
+                tr("Also check the `lastLogIndex` and `lastLogTerm` that the candidate sends."),
             )
     return ""
+
+
+def _last_entry(node: str, log: Log) -> str:
+    text = tr("The last entry of {node} has term {term} and index {index}.")
+    if not log.last_index:
+        text = tr("The log of {node} is empty.")
+    return text.format(node=node, term=log.last_term, index=log.last_index)
 
 
 def uncounted_votes(facts: Facts) -> str:

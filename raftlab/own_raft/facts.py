@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import combinations
 from typing import Final
 
@@ -22,12 +22,14 @@ _CLEANUP_US: Final = 100_000
 
 
 class Facts:
-    """The end of a run that has had a leader. `logs` has the last log of each node."""
+    """The end of a run that has had a leader. `logs` has the last log of each node. `place` finds an event's line."""
 
-    def __init__(self, events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -> None:
+    def __init__(
+        self, events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool, place: Callable[[e.Event], str]
+    ) -> None:
         self._late_crashes = {it.node for it in _late_crashes(events)}
         events = _without_cleanup(events, logs)
-        self.events, self.logs, self.has_clock = events, logs, has_clock
+        self.events, self.logs, self.has_clock, self.place = events, logs, has_clock, place
         self.wins = [it for it in events if type(it) is e.BecameLeader]
         self.win = max(reversed(self.wins), key=lambda it: it.term)  # A late vote can still decide an older term.
         self.leader = str(self.win.node)

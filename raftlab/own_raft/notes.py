@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.events import BecameCandidate
@@ -20,6 +21,10 @@ if TYPE_CHECKING:
     from raftlab.importers.own_raft.recording import Recording
 
 NO_LEADER: Final = tr("The recording shows no node that becomes the leader.")
+NO_SAVES: Final = tr(
+    "The recording shows no call of the recorder's `saved()` (in Go: `Saved()`). So raftlab can't check the rule "
+    "Saved Before Seen."
+)
 NEXT_ITEM: Final = "\n• "
 """A note can end with a list. This text comes before each item."""
 _LOST_DATA: Final = ("Commit Is Final", "Leader Completeness", "State Machine Safety")
@@ -123,7 +128,8 @@ def only_lacks_leader(recording: Recording, trace: Imported) -> bool:
 
 def _no_leader(recording: Recording, trace: Imported) -> str:
     """Return a note with the usual causes. If the recording points to one cause, name it first."""
-    if advice := refused_votes(trace.events, {it.node: it.log for it in recording.states}, first=1):
+    logs = {it.node: it.log for it in recording.states}
+    if advice := refused_votes(trace.events, logs, first=1, place=partial(recording.place_of_event, trace)):
         return sentences(NO_LEADER, advice)
     items = [
         tr("A node must reset its vote when it sees a higher term."),
@@ -169,10 +175,7 @@ def _saving_notes(recording: Recording) -> Iterator[str]:
             ms=KILL_US // 1000,
         )
     if Assumption.SAVES not in recording.verdict.assumptions:
-        yield tr(
-            "The recording shows no call of the recorder's `saved()` (in Go: `Saved()`). So raftlab can't check "
-            "the rule Saved Before Seen."
-        )
+        yield NO_SAVES
 
 
 def _later_rules(later: Sequence[Violation], recording: Recording) -> str:

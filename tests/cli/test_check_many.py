@@ -355,7 +355,7 @@ def test_a_run_counts_only_for_its_first_broken_rule() -> None:
 
     ran = raftlab("check -n 2 -j 1 -- sh -c", 'cp one "$RAFTLAB"; cp two one')
 
-    assert "Needless Truncation broken first in 1 of 2 runs" in ran.stdout
+    assert "Needless Truncation is the first broken rule in 1 of 2 runs" in ran.stdout
     assert "This doesn't prove" not in ran.stdout
 
 
@@ -366,8 +366,8 @@ def test_the_summary_names_each_rule_that_breaks_first_in_a_run() -> None:
     ran = raftlab("check -n 2 -j 1 --html page.html -- sh -c", 'cp one "$RAFTLAB"; cp two one')
 
     for text in (ran.stdout, Path("page.html").read_text()):
-        assert "Needless Truncation broken first in 1 of 2 runs" in text
-        assert "Vote Once broken first in 1 of 2 runs" in text
+        assert "Needless Truncation is the first broken rule in 1 of 2 runs" in text
+        assert "Vote Once is the first broken rule in 1 of 2 runs" in text
     assert "To see a run that breaks Needless Truncation first: raftlab check raftlab-runs" in ran.stdout
     assert "A running node with a border but no crown is a candidate" in text
     assert "A grey crown" in text
@@ -1119,7 +1119,7 @@ def test_the_table_tells_timeouts_from_failures(results: str, words: str, capsys
         (["b vote=none"] * 2, "resets its vote", "two"),
         (
             [f"c term=1; c term=2 role=candidate vote=c; {it} term=2 role=follower" for it in "ba"],
-            "keeps its vote for",
+            "its vote is still for",
             "two",
         ),
         (["b vote=none; c term=1 unsaved=true", "b vote=none"], "resets its vote", "two"),
@@ -1134,6 +1134,16 @@ def test_a_hint_that_is_already_explained_is_not_repeated(ends: list[str], hint:
 
     assert text.count(hint) == 1
     assert f"\n\nThe same kind of hint also appears for {others}." in text
+
+
+@pytest.mark.parametrize(("lacking", "others"), [("ABC", ["B and C"]), ("AC", ["C"]), ("A", []), ("", [])])
+def test_the_note_about_saved_names_each_test_without_this_call(lacking: str, others: list[str]) -> None:
+    for name in "ABC":
+        Path(name).write_text(recording(STORED).replace('"n":', '"unsaved": null, "n":' if name in lacking else '"n":'))
+
+    text = raftlab("check A B C").stdout
+
+    assert re.findall(r"The note about `saved\(\)` also appears for (.*)\.", text) == others
 
 
 @pytest.mark.parametrize("first", [f"{STORED}; a commit=1", DOUBLE_VOTE])

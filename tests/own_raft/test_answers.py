@@ -323,7 +323,7 @@ def test_a_step_has_the_role_of_its_line(path):
         ),
         (
             f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; b term=2",
-            "b moves to term 2 as a follower, but keeps its vote for a from term 1.",
+            "b moves to term 2 as a follower, but its vote is still for a, as in term 1.",
         ),
         ("a term=1 role=candidate vote=a; b term=1 role=candidate vote=b", "no node that becomes the leader"),
         (f"{STORED}; a commit=1; a role=follower commit=0", "raftlab has missed the restart"),
@@ -1095,6 +1095,7 @@ def test_the_timer_hint_cites_an_entry_that_the_candidate_has_just_stored(path, 
     assert (f"a starts an election only {ms} ms after it stored an entry from leader b." in text) == is_cited
     assert ("run.jsonl:23" in text and "run.jsonl:24" in text) == is_cited
     assert ("can be normal" in text) != is_cited
+    assert (f"is longer than {ms} ms, a has probably not reset its timer." in text) == is_cited
 
 
 def test_logs_of_the_same_length_share_one_sentence(path):
@@ -1166,7 +1167,7 @@ def test_a_node_that_restarts_after_a_vote_has_not_asked_for_it(path, end, is_ke
     end = end.format(restart="a boot=5 down=false role=follower")
 
     assert (
-        "keeps its vote for" in said(path, f"{ELECTED}; a down=true; c term=2 role=candidate vote=c; {end}")
+        "its vote is still for" in said(path, f"{ELECTED}; a down=true; c term=2 role=candidate vote=c; {end}")
     ) == is_kept
 
 
@@ -1336,7 +1337,7 @@ def test_two_hints_ask_about_0_once_and_only_if_both_votes_are_for_node_0(path, 
 
     text = " ".join(check(path).notes)
 
-    assert [text.count(it) for it in ("keeps its vote for", "arrived late", '0 for "no vote"')] == [1, 1, count]
+    assert [text.count(it) for it in ("its vote is still for", "arrived late", '0 for "no vote"')] == [1, 1, count]
 
 
 def test_with_several_files_the_last_line_of_a_node_can_explain_an_earlier_vote(path, tmp_path):
@@ -1344,7 +1345,7 @@ def test_with_several_files_the_last_line_of_a_node_can_explain_an_earlier_vote(
     files = [tmp_path / it for it in "abc"]
     write_each_node(files, changes)
 
-    assert "keeps its vote for" in said(path, changes)
+    assert "its vote is still for" in said(path, changes)
     assert not check(*files).hints
 
 
@@ -1739,6 +1740,7 @@ def test_a_node_that_never_votes_for_a_good_candidate_points_to_the_log_comparis
 
     assert ("doesn't vote for b" in text and "RequestVote" in text) == has_advice
     assert ("An equal log gets the vote" in text) == has_advice
+    assert ("The last entry of c has term 1 and index 1." in text) == has_advice
 
 
 def test_refused_votes_are_named_if_no_node_ever_wins(path):
@@ -1746,6 +1748,7 @@ def test_refused_votes_are_named_if_no_node_ever_wins(path):
     text = said(path, ";".join(term.format(it, *("ab" if it % 2 else "ba")) for it in range(1, 11)))
 
     assert "becomes the leader. In 5 terms without a winner, a is the only candidate" in text
+    assert "run.jsonl:21). The log of a is empty. The log of b is empty." in text
 
 
 def test_a_longer_log_with_an_older_term_is_no_reason_to_refuse_a_vote(path):
@@ -1753,6 +1756,10 @@ def test_a_longer_log_with_an_older_term_is_no_reason_to_refuse_a_vote(path):
     text = said(path, f"{SECOND}; a log=111; b log=12; c log=12; " + ";".join(map(term.format, range(3, 15))))
 
     assert "In 12 terms without a winner, c is the only candidate, and a reaches" in text
+    assert f"(for example at run.jsonl:{len(path.read_text().splitlines())})" in text
+    assert "The last entry of c has term 2 and index 2. The last entry of a has term 1 and index 3." in text
+    assert "An equal log" not in text
+    assert "run.jsonl:" in " ".join(run("diagnose", path).stdout.split()).partition("(for example at ")[2]
     assert "deadlock" not in text
 
 
@@ -1821,7 +1828,7 @@ def test_a_kept_vote_does_not_point_to_the_log_comparison(path):
     elections = (f"b term={it} role=candidate vote=b; c term={it}" for it in range(2, 12))
     text = said(path, f"{ELECTED}; c term=1 vote=a; a role=follower; " + ";".join(elections))
 
-    assert "keeps its vote for" in text
+    assert "its vote is still for" in text
     assert "compares the logs" not in text
 
 
@@ -1911,7 +1918,7 @@ def test_a_kept_vote_comes_before_the_doubt_that_it_causes(path):
 
     hint, doubt, *_ = check(path).notes
 
-    assert "keeps its vote for" in hint
+    assert "its vote is still for" in hint
     assert "doesn't show every change" in doubt
 
 
@@ -2058,6 +2065,8 @@ def test_an_old_vote_is_not_the_only_suspect_if_the_leader_can_have_counted_a_ne
 
     text = " ".join(run("check", path).stdout.split())
 
-    assert "older term 1. Perhaps a counts it, or counts a newer vote twice." in text
+    assert "older term 1. So a must not count it in term 2." in text
+    assert "Perhaps a counts" not in text
+    assert "Count each voter only once" in text
     path.write_text(recording(f"{first}; {second.replace('b term=2 vote=a; ', '')}", "abcde"))
     assert "older term 1. Perhaps a counts it." in " ".join(run("check", path).stdout.split())

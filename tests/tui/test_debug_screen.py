@@ -482,6 +482,15 @@ async def test_crowded_symbols_on_the_time_scale_get_a_legend(tmp_path) -> None:
         assert "▼!" in words_in(app, "#scale")
 
 
+async def test_the_time_scale_names_a_long_time_without_a_leader(tmp_path: Path) -> None:
+    changes = f"{ELECTED}; a term=2 role=follower vote=none ms=2000; b term=3 role=candidate vote=b ms=4000"
+    (path := tmp_path / "run.jsonl").write_text(recording(changes))
+    opened = open_traces([str(path)])
+    async with showing(lambda: debugger(opened.timeline, opened)) as (app, pilot):
+        await pilot.pause()
+        assert "─ no known leader ─" in words_in(app, "#scale").partition("a leads term 1")[2]
+
+
 async def test_a_click_on_the_end_of_a_time_scale_with_a_legend_goes_to_the_last_event(tmp_path: Path) -> None:
     (path := tmp_path / "run.jsonl").write_text(recording(f"{ELECTED}; b vote=c; a log=1; b log=1"))
     timeline = open_traces([str(path)]).timeline

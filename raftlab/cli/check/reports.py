@@ -22,6 +22,7 @@ from raftlab.files import Signature, whole_file
 from raftlab.language import listed, sentences, shown, tr, tr_as
 from raftlab.own_raft.answer import Answer
 from raftlab.own_raft.folders import on_all_cores
+from raftlab.own_raft.notes import NO_SAVES
 from raftlab.own_raft.runs import (
     OUTPUT,
     RUNNING,
@@ -71,7 +72,7 @@ def _broken_rules(runs: list[Run]) -> list[str]:
     counts = Counter(it.first.invariant for it in ranked(runs) if it.first)
     text = tr("{rule} broken in {count} of {total} runs") if len(runs) > 1 else tr("{rule} broken")
     if len(counts) > 1:
-        text = tr("{rule} broken first in {count} of {total} runs")
+        text = tr("{rule} is the first broken rule in {count} of {total} runs")
     return [text.format(rule=shown(rule), count=count, total=len(runs)) for rule, count in counts.items()]
 
 
@@ -111,6 +112,9 @@ def print_other_rules(runs: list[Run], explained: Run) -> None:
 
 def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
     """Print a command for each kind of hint in the tests or students that are not yet explained."""
+    others = (name for name, runs in groups.items() if explained not in runs and any(map(_lacks_saves, runs)))
+    if _lacks_saves(explained) and (names := listed(others)):
+        say(*wrapped(tr("The note about `saved()` also appears for {names}.", names=names)), "")
     explained_kind = _kind_of_hint(explained)
     shown_kinds = {it.kind for it in explained.answer.hints} if explained.answer else set()
     similar: dict[tuple[str, bool], dict[str, Run]] = {}  # For each kind of hint, this has one run of each name.
@@ -121,6 +125,10 @@ def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
             similar.setdefault((kind, run.has_possible_bug), {})[name] = run
     for (kind, _), examples in sorted(similar.items(), key=lambda it: it[0][0] != explained_kind):
         _print_similar_hints(examples, is_explained=kind == explained_kind)
+
+
+def _lacks_saves(run: Run) -> bool:
+    return run.answer is not None and NO_SAVES in run.answer.notes
 
 
 def _print_similar_hints(examples: dict[str, Run], *, is_explained: bool) -> None:

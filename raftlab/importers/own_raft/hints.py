@@ -80,9 +80,11 @@ def _kept_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
     # A candidate that doesn't vote for itself can keep its old vote. Then this advice would point to correct code.
     if not (state := next(recording.kept_votes(), None)) or _no_own_vote(recording, trace):
         return None
-    text = stored("{node} moves to term {term} as a follower, but keeps its vote for {vote} from term {old_term}.")
+    text = stored("{node} moves to term {term} as a follower, but its vote is still for {vote}, as in term {old_term}.")
     if state.vote == state.node:
-        text = stored("{node} moves to term {term} as a follower, but keeps its vote for itself from term {old_term}.")
+        text = stored(
+            "{node} moves to term {term} as a follower, but its vote is still for itself, as in term {old_term}."
+        )
     why = stored("This is probably the old vote, because {vote} starts no election in term {term} of the recording.")
     advice = stored("Check that a node resets its vote when it sees a higher term.")
     return _bug(

@@ -23,6 +23,8 @@ from raftlab.language import stored, tr
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
+    from raftlab.core.events import Event
+    from raftlab.importers.imported import Imported
     from raftlab.importers.source import Progress, Source
 
     Lines = list[FileLine]
@@ -55,6 +57,11 @@ class Recording(Struct, kw_only=True):
         name = Path(where.file).name
         is_shared = any(it != where.file and Path(it).name == name for it in self.texts)
         return f"{where.file if is_shared else name}:{where.line}"
+
+    def place_of_event(self, trace: Imported, event: Event) -> str:
+        """Return the place of the line that an event of this recording's trace comes from, or ""."""
+        origin = next(origin for it, origin in zip(trace.events, trace.origins, strict=True) if it is event)
+        return self.place(origin) if origin else ""
 
     def false_assumption(self) -> Assumption | None:
         """Return the most important assumption that is false, or None."""

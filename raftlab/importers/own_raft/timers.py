@@ -63,7 +63,8 @@ def timer_not_reset(recording: Recording, trace: Imported) -> PossibleBug | None
         time = round(gap_us / 1000)
         effect = stored(
             "In one case, {node} starts an election only {time} ms after it stored an entry from leader "
-            "{leader}. If your election timeout is longer, lost messages can't explain this."
+            "{leader}. If your shortest election timeout is longer than {time} ms, {node} has "
+            "probably not reset its timer."
         ).format(node=node, time=time, leader=leader)
         example = stored("The entry is at {entry}, and the election is at {election}.")
         example = example.format(entry=place(entry), election=place(case.election))

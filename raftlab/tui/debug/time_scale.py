@@ -81,8 +81,9 @@ class TimeScale(Cells):
         palette = self.palette
         self._legend_width = LEGEND_WIDTH if any(mark.kind == "broken" for mark in overview.marks) else 0
         canvas.text(1, 1, "─" * (self._scale_width - 2), palette.faint)
-        for gap in (it for it in self._gaps if it.kind == "unsure"):
-            label, left = tr("{leader} perhaps leads", leader=gap.node), self._x(view, gap.from_us) + 2
+        for gap in (it for it in self._gaps if it.kind in ("unsure", "gap") and not it.is_stall):
+            label = tr("{leader} perhaps leads", leader=gap.node) if gap.node else tr("no known leader")
+            left = self._x(view, gap.from_us) + 2
             if left + cell_len(label) + 2 < self._x(view, gap.to_us):
                 canvas.text(left, 1, f" {label} ", palette.muted)
         for span in overview.spans:

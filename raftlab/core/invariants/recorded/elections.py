@@ -161,12 +161,12 @@ class Elections:
                 text = stored(
                     "{node} votes for {vote}, but this vote is for the older term {term}. Perhaps {vote} counts it."
                 )
-                if has_vote_from_another_node:
+                if has_vote_from_another_node:  # The leader can also have counted that vote twice, so don't guess.
                     text = stored(
                         "{node} votes for {vote}, but this vote is for the older term {term}. "
-                        "Perhaps {vote} counts it, or counts a newer vote twice."
+                        "So {vote} must not count it in term {new_term}."
                     )
-                proofs.append(proof(state, "vote", text))
+                proofs.append(proof(state, "vote", text, new_term=leader.term))
                 voters.add(other)
         return proofs
 
