@@ -204,7 +204,7 @@ class Acting:
         body: Child
         match question := self.question:
             case Choice():
-                title, body = question.title, (_options(question), question.takes_text and self._own_answer(question))
+                title, body = question.title, self._commands(question) if question.takes_text else _options(question)
             case Field():
                 title, body = capital(question.label), self._field(question)
             case Writing():
@@ -217,8 +217,20 @@ class Acting:
                 return None
         return dialog(title, self.close, hint, body, id=f"question-{self._asked}")
 
-    def _own_answer(self, choice: Choice) -> Element:
-        return self._input(choice.options[-1].label, tr("Send"), choice.then, is_extra=True)
+    def _commands(self, choice: Choice) -> Child:
+        """Return a button for each suggested command, and a field for any other command."""
+        *suggested, other = choice.options
+        step = self._step() if self._step else None
+        hides_solution = step is not None and not set(step.offer) <= set(step.menu)
+        buttons = []
+        for place, it in enumerate(suggested):
+            is_example = hides_solution and place == 0
+            buttons.append(tag(
+                "button.button" if is_example else "button.button.main", tr("Send {command}", command=it.label), " ",
+                is_example and tag("small", tr("only an example")), on_click=partial(choice.then, it.value),
+                data_focus=place == choice.place, data_keys=str(place + 1),
+            ))  # fmt: skip
+        return tag("div.menu", buttons), self._input(other.label, tr("Send"), choice.then, is_extra=True)
 
     def _field(self, field: Field) -> Child:
         def send(text: str) -> None:
@@ -320,7 +332,7 @@ def _options(choice: Choice) -> Child:
     first = next((it for it in (choice.options[choice.place], *choice.options) if it.possible), None)
     are_nodes = all(re.fullmatch(r"n\d|[a-z]", it.value) for it in choice.options)
     options, group = [], ""
-    for number, it in enumerate(choice.options[: -1 if choice.takes_text else None], 1):
+    for number, it in enumerate(choice.options, 1):
         if it.group != group:
             group = it.group
             options.append(tag("h3", group))

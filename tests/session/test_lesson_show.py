@@ -460,6 +460,28 @@ def test_the_learner_can_also_choose_the_candidate_if_another_leader_would_lose_
     assert {it.current_term for it in show.play.session.state().nodes.values()} == {4}
 
 
+def test_a_late_voter_with_the_name_a_does_not_read_like_the_article() -> None:
+    show = course_step("figure-7", "build-f")
+    show.solve()
+
+    (win,) = (it for it in show.players[0].show.beats if it.kind == "elect.win")
+
+    assert win.reason.endswith("Node f doesn't need the late vote of node a.")
+
+
+def test_after_a_commit_the_learner_does_not_wait_for_the_elections_of_a_cut_off_node() -> None:
+    show = course_step("partition-recovery", "vanish")
+    for command in (Restart("n5"), Crash("n1")):
+        show.do(command)
+        show.finish()
+
+    show.do(Propose("x=9"))
+
+    while show.is_playing:
+        assert not show.players[0].current_beat.is_about("elect.")
+        show.skip()
+
+
 def test_while_a_task_waits_for_the_learner_the_table_shows_the_moment_of_the_picture() -> None:
     show = course_step("partition-recovery", "vanish")
     for command in (Crash("n2"), Restart("n5")):

@@ -217,3 +217,27 @@ def test_a_bar_that_is_too_long_has_its_break_in_the_bar_and_not_in_the_text(par
 
     assert view.text.strip() == "595 ms"
     assert any("data-broken" in it.attributes for it in view.walk()) == is_broken
+
+
+def test_the_button_of_an_offered_command_says_that_it_sends_the_command():
+    learner = at("figure-8", "save")
+    learner.press("p")
+    assert "only an example" not in learner.view.text
+
+    learner.use("Send y=4")
+
+    learner.see_all()
+    assert learner.play.session.state().nodes["n1"].log.tail(1)[0].text == "y=4"
+
+
+def test_if_the_menu_hides_the_solution_its_command_is_only_an_example():
+    learner = at("exactly-once", "safe-command")
+    learner.press("p")
+    learner.use("type something else", "input", "if x==1 then x=2")
+    learner.use("Send")
+    learner.see_all()
+
+    learner.press("p")
+
+    labels = [it.label.strip() for it in learner.usable() if it.label.startswith("Send ")]
+    assert labels == ["Send add x 1 only an example", "Send if x==1 then x=2"]

@@ -32,7 +32,8 @@ _MOST_WITHOUT_CLICK: Final = 20
 """If the visitor doesn't click, the cluster pauses after this many commands. That saves the battery."""
 _WORDS: Final = tr(
     "A crown marks the **leader**. An **entry** is one change to the data, such as `x=1`. "
-    "A node's row of entries is its **log**. A **committed** entry is safe for ever. Until then, its boxes are dashed. "
+    "A node's row of entries is its **log**. A dashed entry isn't final yet. A filled entry is **committed**: "
+    "it is safe for ever. "
     "A counter such as “1 of 5 confirmed” counts the leader, and each node that has answered “I have it”."
 )
 _prepared: list[Player] = []
@@ -101,8 +102,10 @@ class Home(Page):
         for cell in reversed(row.log if row else ()):
             entry = leader.log.entry(cell.index)
             if cell.state == "waiting" and entry and entry.term < leader.current_term:
-                text = tr("{what} still waits. When {node} commits the new entry, it commits {what}, too.")
-                return text.format(what=entry_name(entry), node=beat.node)
+                text = tr(
+                    "{what} still waits: a new leader must commit its own entry. With that one, it commits {what}, too."
+                )
+                return text.format(what=entry_name(entry))
         return ""
 
     def view(self) -> Element:

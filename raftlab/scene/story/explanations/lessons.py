@@ -35,6 +35,8 @@ def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
                 "{node} doesn't need the late votes of {late}.",
                 len(late), late=listed(late), node=name,
             )  # fmt: skip
+            if len(late) == 1 and len(late[0]) == 1:  # Alone, the name "a" would look like the English article.
+                text = tr("{node} doesn't need the late vote of node {late}.", late=late[0], node=name)
             win.reason = sentences(win.reason, as_sentence(text))
 
 
