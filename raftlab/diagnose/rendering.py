@@ -160,7 +160,7 @@ def _advice(diagnosis: Diagnosis, finding: Finding) -> tuple[str, Sequence[Actio
     if finding is main:
         return next_step(diagnosis) if main.do_first else "", main.do_first
     if finding.repeats_advice(main):
-        return tr("Follow the advice for the main finding."), ()
+        return "" if diagnosis.is_over else tr("Follow the advice for the main finding."), ()
     has_work = any(not it.needs_nothing for it in finding.do_first)
     waits = has_work and not diagnosis.is_over and finding.waits_for(main)
     return sentences(AFTER_MAIN, THEN) if waits else "", finding.do_first

@@ -50,6 +50,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "added-voter-then-leader-returns", "removed-and-added-again",
 "expired-then-killed", "typo-in-a-replacement",
 "cut-off-while-one-is-down", "cut-off-then-killed", "killed-during-starts",
+"one-link-repaired", "damaged-wal-then-port",
 "all-quotas-lowered", "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 "cut-off-after-the-step-down" is "cut-off-while-one-is-down", but n2's first election comes one second later.
@@ -88,6 +89,9 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("short-databases-repaired", "04:26:47  n1 restarts. Its log file", "04:28:47  n2 restarts. Its log file"),
         ("cut-off-then-killed", "Also found: n1 crashed or was killed", "Also found: n1 was probably cut off"),
         ("killed-during-starts", "happened at least 6 times", "seems to be over"),
+        ("one-link-repaired", "1. Look for changes of the firewall or the network at 20:43:53", "Also found"),
+        ("damaged-wal-then-port", "you don't need a rebuild", "go to step"),
+        ("all-moved-repaired", "seems to be over", "Follow the advice for the main finding"),
         ("only-the-moved-node", "first: n3 has the new peer URL", "first: If you didn't plan"),
         ("only-the-follower-of-a-copy", "Perhaps a second process used n2's ID", "n2 was no longer the leader"),
         ("voter-added-long-before", "n3, was stopped with a signal, so leader n1", "Also found"),

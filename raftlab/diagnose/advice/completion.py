@@ -89,14 +89,16 @@ def _with_the_full_cluster(known: Evidence, finding: Finding) -> Finding:
 
 
 def _with_rebuild_as_last_resort(finding: Finding, findings: tuple[Finding, ...]) -> Finding:
-    """If a finding has damaged no data, mark its rebuild as the last resort.
+    """If enough nodes still have good data, mark a finding's rebuild as the last resort.
 
     In the main finding, do this only if its advice starts a node, and no other finding needs a step of the rebuild.
     """
     first, last = finding.place_of("prepare-rebuild"), finding.place_of("restart-watchers")
-    if first is None or last is None or finding.kind not in kinds_with("spares-the-node"):
+    waits = any(it.repair_first for it in finding.do_first)  # The repair of another node gives a majority.
+    if first is None or last is None or not (waits or finding.kind in kinds_with("spares-the-node")):
         return finding
-    if finding.kind == findings[0].kind and (finding.place_of("start") is None or _shares_steps(findings[1:])):
+    starts = waits or finding.place_of("start") is not None
+    if finding.kind == findings[0].kind and (not starts or _shares_steps(findings[1:])):
         return finding
     return _as_last_resort(finding, first, last)
 

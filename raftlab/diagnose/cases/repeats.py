@@ -134,6 +134,8 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
             return not case.election.was_cut_off
         case "one-way-network", "cut-off" if case.node == main.node:  # On a slow link, the same requests arrive later.
             return main.start_us - JUST_BEFORE <= case.start_us and case.end_us <= main.end_us
+        case "broken-link", "one-way-network" if search := main.marks.get("vote_request"):
+            return search.node == case.node and search.start_us - SLACK <= case.start_us <= search.end_us
         case "late-answers", "many-elections" | "votes-refused":
             return case.is_during(main, REPORT_DELAY)
         case "late-answers", "clock-difference":  # etcd counts the network delay as a difference between the clocks.

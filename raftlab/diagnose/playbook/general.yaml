@@ -144,7 +144,8 @@ advice:
     - text: "Check each switch, firewall or proxy that all nodes use. Look for changes at {time} or shortly before."
     - *network
   broken-link:
-    - text: "{?has_recovered}Look for changes of the firewall or the network at {time} or shortly before."
+    - text: "{?has_recovered}{?!vote_request}Look for changes of the firewall or the network at {time} or shortly before."
+    - text: "{?has_recovered}Look for changes of the firewall or the network at {vote_request.time} or shortly before."
     - &test-link
       text: "{?!has_recovered}Test the connection between {nodes}, in both directions."
       command: *connect

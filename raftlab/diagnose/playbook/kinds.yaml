@@ -1460,7 +1460,7 @@ stuck-followers:
   headline:
     - "{?missing_files}{stuck} still followed {node}, but {node} asked for votes. Perhaps a second process used {node}'s ID, or {stuck} hung."
     - "{stuck} seemed to hang, and didn't notice that {node} was no longer the leader."
-  effect: ["{?are_needed}So nobody could win an election. From {time} until at least {end}, nobody could write.", "From {time} to {end}, {node} asked for votes several times."]
+  effect: ["{?are_needed}So nobody could win an election. From {time} until at least {end}, nobody could write.", "From {time} until at least {end}, {node} asked for votes several times."]
   steps:
     first: "{node} asks for votes. {first} ignores this, because it still believes that {node} is the leader."
     lost_majority: "{node} steps down, because no majority answers."
@@ -1482,8 +1482,8 @@ one-way-network:
     - "{node} heard nothing from a leader, but {others} still believed that there was one."
   effect:
     - "From {time} to {end}, peer {node} knew no leader and asked for votes. But {others} believed that region {region} still had a leader. raftlab can't tell whether the region really had a leader. Without a leader, nobody can write to this region."
-    - "{node} was the leader itself until it stepped down at {lost_majority.time}, because no majority answered in time. From {time} to {end}, {node} asked for votes several times."
-    - "From {time} to {end}, {node} asked for votes several times."
+    - "{node} was the leader itself until it stepped down at {lost_majority.time}, because no majority answered in time. From {time} until at least {end}, {node} asked for votes several times."
+    - "From {time} until at least {end}, {node} asked for votes several times."
   steps:
     first: "{first} sees no need for a new leader, so it ignores {node}'s request."
     late: "{late} gets at least 3 delayed vote requests from {node} at once."
