@@ -26,7 +26,7 @@ SMALL_DELAYS = "healthy; 5 a is-late 1ms; 6 a is-late 2ms; 7 a is-late 3ms; 8 a 
         ("leaderurl-35", "address back", "old data"),
         ("portdown-35", "Find out why n3 stopped", "Start n"),
         ("swap-34", "find out who did", "Read the error"),
-        ("forcereadd-35", "Follow the advice for the main finding", "are healthy"),
+        ("forcereadd-35", "Now n1 starts without the error", "are healthy"),
         ("torn-35", "1. If n1 works again now, skip", "rebuild"),
         ("twocas-35", "find out what ended the process", "If n1 is still down"),
     ],

@@ -7,12 +7,14 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
+from msgspec.structs import replace
 
 from raftlab.cli.diagnose import command
 from raftlab.core.events import SourceNoted
 from raftlab.core.notes import PLACE
 from raftlab.diagnose import as_text
-from raftlab.diagnose.playbook import system_of
+from raftlab.diagnose.advice.jumps import with_jumps
+from raftlab.diagnose.playbook import Action, system_of
 from tests.diagnose.test_outages import OUTAGES, diagnosed, recorded
 from tests.diagnose.test_short_outages import write_logs
 
@@ -79,7 +81,7 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
         ("two-empty-cannot-join", "If n2 works again now, skip the next steps."),
         ("no-databases", "raftlab etcd databases"),
         ("no-databases", "Do this step for n"),
-        ("locked", "Replace only one node at a time. If this step has repaired the cluster, skip the remaining steps."),
+        ("locked", "Replace only one node at a time. If the cluster works after this step, you don't need a rebuild."),
         ("databases-made-from-wals", "Also check the oldest keys that no client has changed."),
         ("damaged-wals-with-users", "export ETCDCTL_USER=root:PASSWORD"),
         ("open-files", "If you have raised the limit, restart n1."),
@@ -94,6 +96,13 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
 )
 def test_the_answer_has_what_the_user_needs(folder: str, words: str) -> None:
     assert words in answer(folder)
+
+
+def test_a_jump_over_the_last_step_names_no_step() -> None:
+    actions = Action("Try this.", skips_through="new-cluster"), Action("Restore.", purpose="new-cluster")
+    finding = with_jumps(replace(diagnosed(OUTAGES / "forcereadd-35").findings[0], do_first=actions))
+
+    assert finding.do_first[0].text == "Try this. If this step has repaired the cluster, skip the remaining steps."
 
 
 @pytest.mark.parametrize(
