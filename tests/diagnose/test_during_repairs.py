@@ -54,6 +54,8 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "all-quotas-lowered", "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 "cut-off-after-the-step-down" is "cut-off-while-one-is-down", but n2's first election comes one second later.
+"denied-then-killed-3h", "old-partition-then-crash-loop", "link-back-still-deaf" and "their-leader-dies" are edited
+copies of other outages, with added lines and other times.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
 """
 
@@ -92,6 +94,10 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("one-link-repaired", "1. Look for changes of the firewall or the network at 20:43:53", "Also found"),
         ("damaged-wal-then-port", "you don't need a rebuild", "go to step"),
         ("all-moved-repaired", "seems to be over", "Follow the advice for the main finding"),
+        ("denied-then-killed-3h", "It restarted at 23:07:58", "Do this first"),
+        ("old-partition-then-crash-loop", "Also found: n1 was probably cut off", "Also found: n1 crashed"),
+        ("link-back-still-deaf", "Also found: n1 could not hear leader n3", "seems to be over"),
+        ("their-leader-dies", "rebuild the cluster", "became the leader without n2"),
         ("only-the-moved-node", "first: n3 has the new peer URL", "first: If you didn't plan"),
         ("only-the-follower-of-a-copy", "Perhaps a second process used n2's ID", "n2 was no longer the leader"),
         ("voter-added-long-before", "n3, was stopped with a signal, so leader n1", "Also found"),

@@ -111,7 +111,7 @@ def _is_only_a_restart(case: Case, other: Case) -> bool:
         return case.node in other.membership.also_silent or (other.kind == "no-majority" and _lasts(other))
     if other.marks.get("leader_down") is case.first:
         return True  # Without the added voter, the other nodes could have replaced this leader.
-    if other.has("restart") and other.node == case.node and other.start_us < case.start_us:
+    if other.has("restart") and other.node == case.node and other.start_us < case.start_us <= other.marks["back"].at_us:
         return True  # Somebody has probably restarted the node because it had no leader.
     is_planned = case.kind != "killed"
     return (

@@ -135,7 +135,8 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
         case "one-way-network", "cut-off" if case.node == main.node:  # On a slow link, the same requests arrive later.
             return main.start_us - JUST_BEFORE <= case.start_us and case.end_us <= main.end_us
         case "broken-link", "one-way-network" if search := main.marks.get("vote_request"):
-            return search.node == case.node and search.start_us - SLACK <= case.start_us <= search.end_us
+            is_same_search = search.node == case.node and search.start_us - SLACK <= case.start_us <= search.end_us
+            return is_same_search and search.end_us <= main.end_us + REPORT_DELAY
         case "late-answers", "many-elections" | "votes-refused":
             return case.is_during(main, REPORT_DELAY)
         case "late-answers", "clock-difference":  # etcd counts the network delay as a difference between the clocks.
@@ -167,7 +168,7 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
 
 
 def _is_stop_for_a_repair(main: Case, case: Case) -> bool:
-    """Return whether the main case's node ends before it has found a leader, and its last start repairs it.
+    """Return whether the main case's node ends before it has found a leader, and a quick restart repairs it.
 
     Until its start is complete, etcd logs no signal. So such an end is no sign of a crash.
     """
@@ -178,7 +179,8 @@ def _is_stop_for_a_repair(main: Case, case: Case) -> bool:
     if not (history.is_etcd and start and case.is_back) or history.last("down", node) is not case.first:
         return False
     has_worked = any(history.first(it, node, start.at_us, case.start_us - SLACK) for it in ("follows", "leads"))
-    return not has_worked and bool(history.first("follows", history.newest_name(node), case.end_us))
+    is_quick = case.end_us < case.marks.get("alive", case.first).at_us + SAME_TROUBLE
+    return is_quick and not has_worked and bool(history.first("follows", history.newest_name(node), case.end_us))
 
 
 def _leader_misses_only(main: Case, case: Case) -> bool:

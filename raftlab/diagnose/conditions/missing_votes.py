@@ -260,6 +260,8 @@ def add_leader_without_the_node(case: Case) -> None:
     if not win or win.node == case.node or history.clusters.differ(win, case.first):
         return
     has_lost = any(history.first(it, win.node, win.at_us + SLACK) for it in ("search", "down"))
+    followers = {it.node for it in history.all("follows", ANY_NODE, win.at_us - SLACK) if it.peer == win.node}
+    has_lost |= any(history.first("search", it, win.at_us + SLACK) for it in followers)
     if not has_lost and len(history.all("election", case.node, win.at_us + ELECTION_TIME, case.end_us)) >= OFTEN:
         case.marks["their_leader"], case.nodes = win, [case.node]
 

@@ -201,7 +201,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member add {name} --peer-urls={peer_url}
       reason: "Then move {node}'s old data directory to another place, and start {node} with the settings that this command prints. If the command fails with `unhealthy cluster`, repeat it after 10 s."
     - text: "{?back}{?has_returned}Somebody has added {node} again. Check that all nodes are healthy."
-    - text: "{?back}{?!has_returned}If {node} has joined the cluster again, keep its new data. If {node} hasn't joined and you need it, start it with an empty data directory. Before this start, somebody must add {node} to the cluster again."
+    - text: "{?back}{?!has_returned}If {node} has joined the cluster again, keep its new data. If {node} hasn't joined and you need it, first make sure that somebody has added it again. Only then start it with an empty data directory."
   two-voters:
     - text: Add a new node as the third voter. Its data directory must be empty. Start it with `--initial-cluster-state=existing`.
       purpose: add-node

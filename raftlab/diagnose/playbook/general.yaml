@@ -52,7 +52,7 @@ advice:
       reason: "A restart of {node} doesn't help, because {node} is no longer a voter. If the data of {down} is lost for ever, stop all nodes, and copy their data to a safe place. Then rebuild the cluster from the voter with the newest data. This data can be newer than your backup."
     - text: "{?!back}If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
     - text: "{?back}{?has_returned}Somebody has added {node} again. Check that all nodes are healthy."
-    - text: "{?back}{?!has_returned}If {node} has joined the cluster again, keep its new data. If {node} hasn't joined and you need it, start it with an empty data directory. Before this start, somebody must add {node} to the cluster again."
+    - text: "{?back}{?!has_returned}If {node} has joined the cluster again, keep its new data. If {node} hasn't joined and you need it, first make sure that somebody has added it again. Only then start it with an empty data directory."
   repeated-transfers:
     - text: Find the script or the person that asks for these transfers. Make sure that these requests end.
     - text: "Before the next transfer, check that {peer} is running and has the leader's newest entries."
