@@ -98,6 +98,23 @@ def test_the_answer_has_what_the_user_needs(folder: str, words: str) -> None:
     assert words in answer(folder)
 
 
+@pytest.mark.parametrize(
+    ("outage", "words"),
+    [
+        ("10 a warns auth: permission denied", "export ETCDCTL_USER"),
+        (
+            "10 c fails cannot access data directory: permission denied; 20 c starts 2; 21 c follows a 2; "
+            "30 c starts 2; 31 c follows a 2",
+            "c crashed or was killed",
+        ),
+    ],
+)
+def test_the_answer_keeps_what_the_user_must_know(outage: str, words: str, tmp_path: Path) -> None:
+    write_logs(f"healthy; {outage}", tmp_path / "logs")
+
+    assert words in as_text(diagnosed(tmp_path / "logs"), 900)
+
+
 def test_a_jump_over_the_last_step_names_no_step() -> None:
     actions = Action("Try this.", skips_through="new-cluster"), Action("Restore.", purpose="new-cluster")
     finding = with_jumps(replace(diagnosed(OUTAGES / "forcereadd-35").findings[0], do_first=actions))

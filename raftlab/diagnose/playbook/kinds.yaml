@@ -1397,7 +1397,7 @@ late-answers:
     - "{?brief_leaders}From {time} until {lasting_leader} won at {back.time}, no new leader lasted more than 3 s."
     - "{?brief_leaders}From {time} until at least {end}, no new leader lasted more than 3 s."
     - "The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}. Perhaps writes failed earlier, because the leader noticed the lost majority only after a timeout."
-    - "{node} found no leader from {time} to {end}. After a restart, it followed a leader again at {back.time}.{?restart}"
+    - "{node} found no leader from {time} until at least {end}. After a restart, it followed a leader again at {back.time}.{?restart}"
     - "{node} stepped down at {lost_majority.time}. Then {node} knew no leader for {length}, until {back.time}."
     - "{node} had no leader for at least {length}, until {back.time}."
     - "{?one_moment}{node} stepped down at {lost_majority.time}."
