@@ -101,7 +101,7 @@ def test_the_answer_has_what_the_user_needs(folder: str, words: str) -> None:
 @pytest.mark.parametrize(
     ("outage", "words"),
     [
-        ("10 a warns auth: permission denied", "export ETCDCTL_USER"),
+        ("; ".join(f"{it} a warns auth: permission denied" for it in range(10, 20)), "export ETCDCTL_USER"),
         (
             "10 c fails cannot access data directory: permission denied; 20 c starts 2; 21 c follows a 2; "
             "30 c starts 2; 31 c follows a 2",

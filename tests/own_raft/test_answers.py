@@ -1759,7 +1759,7 @@ def test_a_longer_log_with_an_older_term_is_no_reason_to_refuse_a_vote(path):
     assert f"(for example at run.jsonl:{len(path.read_text().splitlines())})" in text
     assert "The last entry of c has term 2 and index 2. The last entry of a has term 1 and index 3." in text
     assert "An equal log" not in text
-    assert "run.jsonl:" in " ".join(run("diagnose", path).stdout.split()).partition("(for example at ")[2]
+    assert f"run.jsonl:{len(path.read_text().splitlines())})" in run("diagnose", path).stdout
     assert "deadlock" not in text
 
 
