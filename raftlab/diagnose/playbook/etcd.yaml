@@ -196,7 +196,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!back}Start {down} with <down:its|their> old data."
       starts: [down]
       reason: "A restart of {node} doesn't help, because {node} is no longer a voter."
-    - text: "{?!back}If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
+    - text: "{?!back}If you still need {node}, wait until the cluster has a leader. Then add {node} again with an empty directory."
       purpose: add-node
       command: etcdctl member add {name} --peer-urls={peer_url}
       reason: "Then move {node}'s old data directory to another place, and start {node} with the settings that this command prints. If the command fails with `unhealthy cluster`, repeat it after 10 s."

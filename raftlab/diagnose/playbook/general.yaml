@@ -50,7 +50,7 @@ advice:
     - text: "{?!back}Start {down} with <down:its|their> old data."
       starts: [down]
       reason: "A restart of {node} doesn't help, because {node} is no longer a voter. If the data of {down} is lost for ever, stop all nodes, and copy their data to a safe place. Then rebuild the cluster from the voter with the newest data. This data can be newer than your backup."
-    - text: "{?!back}If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
+    - text: "{?!back}If you still need {node}, wait until the cluster has a leader. Then add {node} again with an empty directory."
     - text: "{?back}{?has_returned}Somebody has added {node} again. Check that all nodes are healthy."
     - text: "{?back}{?!has_returned}If {node} has joined the cluster again, keep its new data. If {node} hasn't joined and you need it, first make sure that somebody has added it again. Only then start it with an empty data directory."
   repeated-transfers:
