@@ -84,6 +84,8 @@ def command(directories: tuple[Path, ...], after: Path | None, now: Path | None,
     for lines in printed:
         say(*lines)
     if not writes:
-        notes.append(tr("the list is empty") if after or now else tr("raftlab found no writes in this WAL"))
+        notes.append(
+            tr("raftlab found no missing writes") if after or now else tr("raftlab found no writes in this WAL")
+        )
     for note in notes:
         say_note(note)

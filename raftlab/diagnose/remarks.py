@@ -113,13 +113,18 @@ def _missed_writes_warning(known: Evidence) -> str:
 
 
 def lost_connections(known: Evidence, last: Sign) -> tuple[str, dict[str, int]]:
-    """Return a sentence about the connections that break at the end, and the time at which each node is lost."""
+    """Return sentences about the connections that break at the end, and the time at which each node is lost."""
     signs = known.history.all("connection-broke", start_us=last.at_us - SLACK)
     text = tr("At {time}, {nodes} <nodes:loses its connection|lose their connections> to {peer}.")
-    observers = {peer: {it.node for it in signs if it.peer == peer} for peer in {it.peer for it in signs}}
-    lost = {it.peer: it.at_us for it in signs if it.peer and observers[it.peer] == observers[last.peer]}
-    nodes = sorted(observers[last.peer])
-    return fill(text, {"nodes": nodes, "peer": sorted(lost), "time": known.time(last.at_us)}), lost
+    lost = {it.peer: it.at_us for it in signs if it.peer}
+    groups: dict[frozenset[str], list[str]] = {}
+    for peer in lost:
+        groups.setdefault(frozenset(it.node for it in signs if it.peer == peer), []).append(peer)
+    values = (
+        {"nodes": sorted(nodes), "peer": sorted(peers), "time": known.time(lost[peers[-1]])}
+        for nodes, peers in groups.items()
+    )
+    return sentences(*(fill(text, it) for it in values)), lost
 
 
 def transfer_remark(known: Evidence, trouble_us: int = 0) -> str:
@@ -134,7 +139,7 @@ def transfer_remark(known: Evidence, trouble_us: int = 0) -> str:
         return ""
     one = tr("At {time}, {old} transferred its leadership to {new}.")
     if found[0].at_us < trouble_us:
-        one = tr("Earlier, at {time}, {old} transferred its leadership to {new}. This is usually harmless.")
+        one = tr("Earlier, at {time}, {old} transferred its leadership to {new}. Such a transfer is usually harmless.")
     several = tr(
         "The files show {count} leadership transfers without any sign of a shutdown. "
         "The first was at {time} ({line}): {old} transferred its leadership to {new}. "

@@ -153,7 +153,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
         ("slowbeat-35", "When all nodes are running, restart the changed", "If another node"),
         ("away-35/n1.log.gz", "n1 could not hear leader n3", "other nodes continued"),
         ("restore-35/n3.log.gz", "last known leader is b8be03", "last known leader is n2"),
-        ("wipenew-35/n2.log.gz", "At 07:24:14, it starts without these errors", "was removed from"),
+        ("wipenew-35/n2.log.gz", "At 07:24:14, it started without these errors", "was removed from"),
         ("frozen-35", "n2 was probably paused for about 5.8 s", "paused for 5"),
     ],
 )

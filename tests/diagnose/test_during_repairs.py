@@ -50,7 +50,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "added-voter-then-leader-returns", "removed-and-added-again",
 "expired-then-killed", "typo-in-a-replacement",
 "cut-off-while-one-is-down", "cut-off-then-killed", "killed-during-starts",
-"one-link-repaired", "damaged-wal-then-port",
+"one-link-repaired", "damaged-wal-then-port", "accept-fails", "killed-in-turn", "tiny-delay-then-slow-disk",
 "all-quotas-lowered", "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 "cut-off-after-the-step-down" is "cut-off-while-one-is-down", but n2's first election comes one second later.
@@ -133,7 +133,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("upgrade-then-silent-node", "first: Check that c631a9 is running", "first: Ask your team"),
         ("all-quotas-lowered", "undo it on n1, n2 and n3", "If writes succeed again"),
         ("second-node-starts-as-new/n1*", "but it never joined. Check whether", "first: Compare the data"),
-        ("../late-repairs/second-voter-typo", "Do them now", "First follow"),
+        ("../late-repairs/second-voter-typo", "If n2 can use http", "under “Also found”"),
         ("new-address-then-all-killed-34", "All 3 nodes crashed", "n3 was already down"),
         ("new-address-then-all-killed-34", "but other nodes looked for it at", "n2 has a connection with n3"),
         ("renewed-after-restarts", "connections to n1, n2 and n3 work again", "first: Find each expired"),
@@ -199,7 +199,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("probe-stops-often", "at least 5 times", "seems to be over"),
         ("wrong-node-wiped", "first: If n2 is still down, start it", "first: Check that all"),
         ("two-cut-off", "n1 and n2 were probably cut off from the majority", "Also found"),
-        ("two-cut-off", "n2 asks for votes at 11:30:13", "several times"),
+        ("two-cut-off", "n2 asked for votes at 11:30:13", "several times"),
         ("wrong-token", "first: Stop n3, and move its data directory", "first: Compare"),
         ("wrong-flag-then-crashes", "2  11:30:02 or later  A start of n1 fails", "http2Server"),
         ("wrong-address-in-certificate", "2. If a certificate is wrong", "changing the CA"),
@@ -401,7 +401,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("leader-stays-cut-off", "first: Test the connections between n2 and", "lost its majority"),
         ("delay-like-clock-difference", "The network or the nodes were probably slow", "clock"),
         ("damaged-wals-after-restore", "the old directories of all nodes", "Give only one DIR"),
-        ("damaged-wals-after-restore", "Lines that begin with `#` don't run", "run the command for each of them"),
+        ("damaged-wals-after-restore", "the script can skip confirmed writes", "run the command for each of them"),
         ("damaged-wals-after-restore", "the data that you need most", "each with its own keys"),
         ("damaged-wals-after-restore", "n3 restarted, but found no majority", "can write. A majority"),
         ("databases-deleted-after-restore", "n3 restarted, but found no majority", "can write. A majority"),
@@ -424,7 +424,9 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("zeroed-databases", "move `member/snap` away on n1, n2 and n3.", "away on n1."),
         ("pause-then-hang", "Also found: n1 was probably paused", "first: Check whether something paused"),
         ("leader-cannot-send", "Leader n1 lost its majority", "probably paused"),
-        ("damaged-wals-after-restore", "perhaps etcd has confirmed some of these writes", "can be confirmed"),
+        ("accept-fails", "22:49:38  n1 logs this message: `http: Accept error: accept tcp 127.0.0.1:31520", "Perhaps"),
+        ("killed-in-turn", "n2 and n3 lose their connections to n1", "If you didn't stop n2,"),
+        ("tiny-delay-then-slow-disk", "too late.  (n1.log.gz:83)", "Also found"),
         ("outage-then-restart", "Also found: Leader n2 was stopped with a signal", "Also found: n2 and n3"),
     ],
 )
@@ -433,6 +435,16 @@ def test_the_answer_fits_the_state_of_the_repair(folder: str, right: str, wrong:
 
     assert right in text
     assert wrong not in text
+
+
+@pytest.mark.parametrize("zone", ["Z", "+0800"])
+def test_a_line_of_gos_own_logger_has_the_time_zone_of_the_file(zone: str, tmp_path: Path) -> None:
+    lines = gzip.decompress((OUTAGES.parent / "during-repairs" / "accept-fails" / "n1.log.gz").read_bytes()).decode()
+    (tmp_path / "n1.log").write_text(lines.replace('Z",', f'{zone}",'))
+
+    finding = diagnosed(tmp_path / "n1.log").findings[0]
+
+    assert round((finding.steps[1].at_us - finding.steps[0].at_us) / 1_000_000) in (22, 23)
 
 
 def test_the_main_finding_shows_no_rebuild_if_a_start_is_enough(tmp_path: Path) -> None:

@@ -95,7 +95,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("wipenew-35", "Next step:\n  1. Check that all nodes are healthy"),
         ("wipenew-35", "Somebody has removed n2 and added it again."),
         ("emptymajority-35", "Do this first: If n3 still runs, stop it at once"),
-        ("torn-35", "n2 logs an error at 07:24:48. raftlab found no sign"),
+        ("torn-35", "n2 logged an error at 07:24:48. raftlab found no sign"),
         ("torn-35", ". If the cluster has a majority again, remove n2."),
         ("clone-35/n3.log.gz", "Don't remove n2"),
         ("cid-35/n1.log.gz", "n1 and n3 had different cluster IDs. raftlab can't tell which"),

@@ -282,7 +282,7 @@ CRASH_LOOP = "0 ab voters 10 11 12; 1 a leads 2; 1 b follows a 2; 10 a reads-eof
         ("0 ab restores; 1 a is-foreign-to b; 1 b is-foreign-to a", "before the restore of a and b", "Also found"),
         (
             "healthy; 15 c stops; 20 c restores; 21 ab is-foreign-to c",
-            "Begin with the data of the original",
+            "begin with the original cluster's data",
             "Also found",
         ),
         (f"{NO_DATABASE}; 30 bc fails wal: file not found", "error: `wal: file not found`", "`member/snap` away on"),

@@ -36,7 +36,7 @@ def test_the_warning_fits_the_end_of_the_files(outage: str, warns: bool, tmp_pat
 def test_the_answer_names_the_restart_after_a_disk_error(tmp_path: Path) -> None:
     write_logs(f"{FULL}; {BACK}", tmp_path / "logs")
 
-    assert diagnosed(tmp_path / "logs").findings[0].effect == "c stops at 02:00:20, and restarts at 02:00:30."
+    assert diagnosed(tmp_path / "logs").findings[0].effect == "c stopped at 02:00:20, and restarted at 02:00:30."
 
 
 ADDED = (
@@ -73,7 +73,7 @@ def test_one_file_shows_that_a_new_voter_has_no_old_data(tmp_path: Path) -> None
 def test_the_effect_names_the_time_of_a_fatal_error_only_once(tmp_path: Path) -> None:
     write_logs(f"{FULL}; 40 ab has-learner 13", tmp_path / "logs")
 
-    assert diagnosed(tmp_path / "logs").findings[0].effect == "c stops at 02:00:20."
+    assert diagnosed(tmp_path / "logs").findings[0].effect == "c stopped at 02:00:20."
 
 
 def test_if_only_two_voters_remain_the_advice_adds_a_third_one() -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from itertools import permutations
 from typing import Final
 
 from msgspec.structs import replace
@@ -35,6 +36,7 @@ _SHARED_STEPS: Final = ("repeat-writes", "compare-hashes", "restart-watchers")
 
 def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
     """Return the findings with their final advice. Each pass sees the results of the earlier ones."""
+    findings = _with_rebuild_without_the_new_voter(findings)
     main = with_third_voter(known, findings[0])
     findings = with_starts_for_a_majority(known, (main, *findings[1:]))
     main = with_start_after_the_end(known, findings)
@@ -54,6 +56,17 @@ def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, 
     findings = tuple(with_endpoints(known, it) for it in findings)
     findings = tuple(with_right_tool(known, it) for it in findings)
     return tuple(_in_safe_order(known, it, findings) for it in findings)
+
+
+def _with_rebuild_without_the_new_voter(findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
+    """If a node can't become the second voter, move the rebuild from the finding about the first voter to this node."""
+    for failed, waiting in permutations(findings, 2):
+        place, first = failed.place_of("drop-new-voter"), waiting.place_of("prepare-restore")
+        if waiting.kind == "new-voter-missing" and place is not None and first is not None:
+            stop = replace(waiting.do_first[first], reason=failed.do_first[place].reason)
+            steps = (*failed.do_first[:place], stop, *waiting.do_first[first + 1 :])
+            return tuple(replace(it, do_first=steps) if it in (failed, waiting) else it for it in findings)
+    return findings
 
 
 def _without(finding: Finding, purpose: str) -> Finding:

@@ -43,7 +43,7 @@ def _is_told_as_step(case: Case, cases: list[Case]) -> bool:
     For example, n1 can't connect, and the next step is "n2 refuses a connection". Both lines show the same problem.
     But slow requests after a leader change can be a problem of their own. So only the main case can hide them.
     """
-    steps = {it.marks.get("refusal") for it in cases} | {cases[0].marks.get("still_slow")}
+    steps = {it.marks.get("refusal") for it in cases} | {cases[0].marks.get(it) for it in ("still_slow", "late")}
     return not steps.isdisjoint(case.signs)
 
 

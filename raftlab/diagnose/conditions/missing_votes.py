@@ -249,7 +249,7 @@ def add_return_after_restart(case: Case) -> None:
     history = case.history
     start = None if case.is_back else history.first("restarted", case.node, case.end_us)
     follows = history.first("follows", case.node, start.at_us, start.at_us + JUST_BEFORE) if start else None
-    if start and follows and follows.peer != case.node:
+    if start and follows:
         case.marks |= {"back": follows, "restart": start}
 
 

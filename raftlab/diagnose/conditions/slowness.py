@@ -41,7 +41,8 @@ def add_earlier_delay(case: Case) -> None:
         if late.at_us < next_us - REPORT_DELAY:
             break
         next_us = late.at_us
-        case.mark("late", late if late.at_us < case.start_us - MOMENT else None)
+        if late.at_us < case.start_us - MOMENT and late.took_us >= _SMALL_DELAY:
+            case.mark("late", late)
 
 
 def add_waiting_reads(case: Case) -> None:

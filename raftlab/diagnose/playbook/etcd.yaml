@@ -382,8 +382,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: the script can overwrite a client's new value. So keep the clients stopped until the script has finished. `writes.sh` can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            Name one old directory of each node, even a damaged one: write `dir1 dir2 dir3` instead of OLD_DIR. If a node has several old directories with different data, name only its oldest directory. Later, repeat this whole step for each of its newer directories. Here, DB is the file from which you have restored. If raftlab says that DB doesn't fit the WALs, leave out `--after DB`.
-            Lines that begin with `#` don't run. But perhaps etcd has confirmed some of these writes. A comment says why raftlab isn't sure. If your clients need such a write, remove its `#`. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
+            Here, DB is the file from which you have restored. Instead of OLD_DIR, write one old directory of each node, even a damaged one: `dir1 dir2 dir3`. If a node has several old directories, use its oldest one. Then repeat this step with each newer one.
+            Read the notes that raftlab prints: the script can skip confirmed writes. For Kubernetes, skip this step: raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
         - &last-writes
           <<: *newer-writes
@@ -392,8 +392,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
           reason: |-
-            Each WAL can have confirmed writes that no database has. During this outage, did a node run with `--force-new-cluster`, or with empty, older or restored data? If not, write the old directories of all nodes instead of OLD_DIR: `dir1 dir2 dir3`. If so, run both commands and the script once for each old directory. Begin with the data of the original cluster. This step doesn't suit Kubernetes, because raftlab can't repeat its transactions.
-            Lines that begin with `#` don't run. But perhaps etcd has confirmed some of these writes. A comment says why raftlab isn't sure. If your clients need such a write, remove its `#`. If two clusters have changed the same key, only your clients know which value is right.
+            Did a node run with `--force-new-cluster`, or with empty, older or restored data? Then do this step once for each old directory, and begin with the original cluster's data. Otherwise do it only once, with the old directories of all nodes: `dir1 dir2 dir3`.
+            Read the notes that raftlab prints: the script can skip confirmed writes. If two clusters have changed the same key, only your clients know which value is right. For Kubernetes, skip this step: raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
         - <<: *last-writes
           text: "If you have restored or added nodes, repeat the writes that only the old WALs have. Be careful with the WAL of {joins}: it can mix the writes of both clusters."
@@ -950,7 +950,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *restore-forced
       text: "{?only_one}{?!old_side}{?!empty}{?old_needs_node}Make sure that {node} runs and still has your keys. Save one snapshot of {node} with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
     - <<: *put-keys
-      text: "{?only_one}{?!old_side}{?!empty}Copy the missing keys from the cluster that you have given up to the repaired cluster."
+      text: "{?only_one}{?!old_side}{?!empty}You have saved the data of the cluster that you gave up. Use it as OTHER_DATA, and copy its missing keys to the repaired cluster."
     - text: "{?only_one}{?!old_side}Don't rebuild the cluster from {node}: it started without data at {empty.time}. If {node} is running, stop it. If the other nodes are down, start them with their data."
       reason: "If {node}'s earlier data still exists, keep a copy of it. Perhaps it has changes that the other nodes don't have."
     - text: "{?only_one}{?!old_side}{?empty}When the other nodes have a leader, remove {node} from their cluster. Then add {node} again. Don't use `--force-new-cluster` when you start {node}."
@@ -973,6 +973,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "{?!only_one}Copy the missing keys from the other clusters to the repaired cluster. Do this for one cluster at a time."
     - <<: *last-writes
       text: "{?!was_alone}`--force-new-cluster` can drop confirmed writes. The steps above don't always bring them back. So repeat the missing writes from the old WAL of every node."
+      reason: |-
+        Do this step once for each old directory, and begin with the old cluster's data.
+        Read the notes that raftlab prints: the script can skip confirmed writes. If two clusters have changed the same key, only your clients know which value is right. For Kubernetes, skip this step: raftlab can't repeat its transactions.
+        To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
     - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later."
       reason: When {node} formed its own cluster, it had only its own data. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes. To find them, run `raftlab etcd writes . --last 100000` in each data directory and each copy.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
@@ -985,7 +989,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: A restart closes the connections that still work. With kubeadm, `kubeadm certs renew all` replaces the certificates. If no certificate has expired, check the dates of the CA file and the clock of every node.
     - text: "{?can_be_down}Start each node that is still down."
       starts: [voters]
-    - text: If the errors continue, restart the nodes one by one. Wait until each node is healthy before you restart the next node.
+    - text: If the errors continue, restart the nodes one by one. Begin with the nodes that aren't healthy. Wait until each node is healthy before you restart the next node.
       stops: [voters]
   old-ca:
     - text: "Check which CA has signed the certificate of each node."
@@ -1184,10 +1188,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!is_new}If {node} has run before and nobody has removed it, its data is missing. Look for this data first. If you find it, correct `--data-dir` or the mount, and start {node}."
       risk: *empty-vote
       reason: "etcd logs this error only if it finds no WAL. If the data is lost, wait for a majority. Then remove {node}, and add it again."
-    - text: "{?cannot_commit}Check whether {node} or another node really uses {stored_url}. If so, write `NAME={stored_url}` in {node}'s `--initial-cluster`. NAME is the node with this address. Then start {node}."
+    - text: "{?cannot_commit}{?is_own_url}If {node} can use {stored_url}, start it with this address."
+      reason: "Put the address into `--initial-cluster`, `--initial-advertise-peer-urls` and `--listen-peer-urls`."
+    - text: "{?cannot_commit}{?!is_own_url}Check whether {node} or another node really uses {stored_url}. If so, write `NAME={stored_url}` in {node}'s `--initial-cluster`. NAME is the node with this address. Then start {node}."
       reason: "If this is {node}'s own address, also put it into `--initial-advertise-peer-urls` and `--listen-peer-urls`."
     - text: "{?cannot_commit}{?!is_second_voter}If {stored_url} has a typing mistake, first start each other voter that is down. With a majority, `etcdctl member update` can correct the address. Rebuild the cluster only if you can't get a majority."
-    - text: "{?cannot_commit}{?is_second_voter}If no node can ever use {stored_url}, for example because of a typing mistake, rebuild the cluster without {node}. The steps for a rebuild are under “Also found”. Do them now: begin with the first step that says “rebuild”."
+    - text: "{?cannot_commit}{?is_second_voter}If {node} still can't start, check that its `--initial-cluster` has the name and the peer URL of both nodes."
+    - text: "{?cannot_commit}{?is_second_voter}If no node can ever use {stored_url}, for example because of a typing mistake, rebuild the cluster without {node} (see `raftlab guide real-etcd`)."
       purpose: drop-new-voter
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
     - text: "{?enough}If {stored_url} is a mistake, find its line in the list of the nodes, and correct the address. Then start {node}."
@@ -1203,7 +1210,6 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "A line without a name shows a node that was added, but has never joined. Perhaps this node is {node}. Run `etcdctl member add` only if no line belongs to {node}. If {node}'s line has a wrong peer URL, correct it before you start {node}: run `etcdctl member update ID --peer-urls=RIGHT_URL`."
     - <<: *copy-urls
       text: "{?cannot_commit}{?!is_second_voter}If {node} still can't start, list the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`. Without a majority, the command can fail."
-    - text: "{?cannot_commit}{?is_second_voter}If {node} still can't start, check that its `--initial-cluster` has the name and the peer URL of both nodes."
     - text: "{?unequal}Check that `--initial-cluster` lists no removed node, and that each node has a different name there."
       reason: etcd counts two URLs with the same name as one node.
   already-running:

@@ -189,7 +189,7 @@ unexpected-commit:
   when: [worked_since_its_start]
   unless: [swapped, wrong-id, empty-majority]
   headline: "{node} stopped: the leader expected entries that {node} didn't have."
-  effect: "{node} logs an error at {first.time}. The process had already worked for a while, so this error doesn't prove a loss of data. Perhaps another process uses {node}'s ID, and has confirmed these entries."
+  effect: "{node} logged an error at {first.time}. The process had already worked for a while, so this error doesn't prove a loss of data. Perhaps another process uses {node}'s ID, and has confirmed these entries."
   steps: {first: "The leader tells {node} to commit entry {had}. But {node}'s log ends at entry {has}, so {node} stops."}
 empty-disk:
   until: works-again
@@ -204,12 +204,12 @@ empty-disk:
     - &new-directories "{nodes} could not start: after a change of `--{directory_flag}`, they didn't find their write-ahead logs (WAL)."
     - "{nodes} found no data and could not start."
   effect: &start-fails
-    - "{node} fails to start at {as_new.time}, and again at {first.time}. At {back.time}, it starts without these errors."
-    - "{node} fails to start at {as_new.time}, and again at {first.time}."
-    - &untimed-and-back "{?is_untimed}{node} logs an error at {first.time} or later. At {back.time}, it starts without this error."
-    - &untimed "{?is_untimed}{node} logs an error at {first.time} or later. The exact time is unknown, because this line has no timestamp."
-    - "{node} logs an error at {first.time}. At {back.time}, it starts without this error."
-    - "{node} logs an error at {first.time}."
+    - "{node} failed to start at {as_new.time}, and again at {first.time}. At {back.time}, it started without these errors."
+    - "{node} failed to start at {as_new.time}, and again at {first.time}."
+    - &untimed-and-back "{?is_untimed}{node} logged an error at {first.time} or later. At {back.time}, it started without this error."
+    - &untimed "{?is_untimed}{node} logged an error at {first.time} or later. The exact time is unknown, because this line has no timestamp."
+    - "{node} logged an error at {first.time}. At {back.time}, it started without this error."
+    - "{node} logged an error at {first.time}."
   steps:
     first:
       - "{?as_new}{node} tries again. It had confirmed {had} entries, but they are missing. So {node} stops."
@@ -232,8 +232,8 @@ old-data:
     - "{node} stopped: entries were missing from its log."
   together: "{nodes} stopped: entries were missing from their logs."
   effect:
-    - "{?start.restored}{node} logs an error at {first.time}. You can restore only a whole cluster. A restore can't repair a single node."
-    - "{node} logs an error at {first.time}. Perhaps its data was an old copy, or its disk lost the last writes."
+    - "{?start.restored}{node} logged an error at {first.time}. You can restore only a whole cluster. A restore can't repair a single node."
+    - "{node} logged an error at {first.time}. Perhaps its data was an old copy, or its disk lost the last writes."
   steps:
     first: ["{node} had confirmed entry {had}. Now its log ends at entry {has}, so {node} stops.", "{node} logs this message: `{text}`."]
     last: "After a restart at {retry.time}, {last} stops in the same way."
@@ -348,9 +348,9 @@ disk-error:
   effect: &can-be-fatal
     - *untimed-and-back
     - *untimed
-    - &stops-and-restarts "{node} stops at {exits.time}, and restarts at {back.time}."
-    - &stops-at-once "{?ends_at_once}{node} stops at {exits.time}."
-    - &stops-later "{?exits}The files show this at {time}. {node} stops at {exits.time}."
+    - &stops-and-restarts "{node} stopped at {exits.time}, and restarted at {back.time}."
+    - &stops-at-once "{?ends_at_once}{node} stopped at {exits.time}."
+    - &stops-later "{?exits}The files show this at {time}. {node} stopped at {exits.time}."
   steps: {first: &logs-or-stops ["{?retry}{first} stops with this message: `{text}`.", *logs], last: &again-or-stops ["After a restart at {retry.time}, {last} stops again: `{last.text}`.", "{?last.fatal}{last} stops with this message: `{last.text}`.", &again "{last} logs the same problem again. The files show it at least {count} times."], new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 
 # -- identity ----------------------------------------------------------------------------------------------------
@@ -662,7 +662,7 @@ removed-still-running:
   headline:
     - "{?weak_evidence}{node} restarted, and stopped with the message that it was removed. raftlab found no other sign of this removal."
     - "{node} was removed, so the cluster refused it at its restart."
-  effect: "{node} stops itself at {end}."
+  effect: "{node} stopped itself at {end}."
   steps:
     shut_out: ["{?weak_evidence}{node} logs that it was removed, and stops.", "The cluster refuses {node}, and {node} stops itself."]
     start: "{node} restarts with its old data."
@@ -898,7 +898,7 @@ short-timeout:
   when: [find_needless_elections]
   headline: "{node} started with an election timeout of only {setting}, and asked for votes at least {tries}."
   together: "{nodes} started with an election timeout of only {setting}, and asked for votes again and again."
-  effect: ["At {old_leader.time}, {node}'s higher term made leader {old_leader} step down.", "{node} first asks for votes at {vote_request.time}."]
+  effect: ["At {old_leader.time}, {node}'s higher term made leader {old_leader} step down.", "{node} first asked for votes at {vote_request.time}."]
   steps:
     first: ["{node} starts with an election timeout of {setting}. Before, the timeout was {old_timeout} ms.", "{node} starts with an election timeout of {setting}."]
     old_leader: "{old_leader} sees {node}'s higher term and steps down."
@@ -1241,10 +1241,10 @@ killed:
     - "{?unseen}{?back}{?!observer}{node} ended between {alive.time} and its next start at {time}."
     - "{?unseen}{node} ended between {alive.time} and {time}. It restarted at {back.time}."
     - "{?unseen}{node} ended between {alive.time} and {time}."
-    - "{?unseen}{node} restarts at {back.time}. raftlab can't tell when it ended."
+    - "{?unseen}{node} restarted at {back.time}. raftlab can't tell when it ended."
     - "{?unseen}{node} ended at {time} or earlier."
     - "At {time}, {node} went down for {length}.{?back}"
-    - "{node} restarts at {back.time}."
+    - "{node} restarted at {back.time}."
     - "The files show no successful restart of {node} after {time}."
   steps:
     first: ["{?unseen}{observer} can't connect to {node}.", *seen-to-end, "{node}'s log file shows a new start, but no shutdown before it."]
@@ -1293,7 +1293,7 @@ stopped:
     - *replaced
     - "{?back.is_no_start}{node} got the signal at {time}. At {back.time}, it seems to be running, but the files show no start."
     - "{node} got the signal at {time}, and restarted {length} later.{?back}"
-    - "{node} restarts at {back.time}."
+    - "{node} restarted at {back.time}."
     - "{?is_at_the_end}{node} got the signal at {time}. The files end right after that."
     - "{node} got the signal at {time}. The files show no successful restart in the next {length}."
     - "The files show no successful restart of {node} after {time}."
@@ -1404,7 +1404,7 @@ late-answers:
     - "{?one_moment}At {time}, {node} finds no leader."
     - "{?works_again}{node} stepped down at {lost_majority.time}."
     - "{node} stepped down at {lost_majority.time}. At {end}, it still had no leader."
-    - "{node} asks for votes at {time}. At {end}, it still has no leader."
+    - "{node} asked for votes at {time}. At {end}, it still had no leader."
   steps:
     late:
       - "{?!is_ignored}{late} gets {late.peer}'s answer at least {wait} after the request."
@@ -1743,8 +1743,8 @@ heartbeat-late:
   unless: [any]
   headline: "{node} sent a heartbeat too late. Perhaps its CPU or its disk was overloaded."
   effect:
-    - "{?!new_leader}{node} first reports this at {first.time}. A late heartbeat explains only a short delay. If clients got errors for a longer time, also look for another cause."
-    - "{node} first reports this at {first.time}."
+    - "{?!new_leader}{node} first reported this at {first.time}. A late heartbeat explains only a short delay. If clients got errors for a longer time, also look for another cause."
+    - "{node} first reported this at {first.time}."
   steps: *late-steps
 send-buffer-full:
   unless: [any]
@@ -1939,7 +1939,7 @@ error:
   unless: [any]
   headline: "{node} logs this message: `{text}`."
   together: "{nodes} log many lines that begin with `{start}`."
-  effect: "From {time} on, {node} logs such a line at least {times}. raftlab doesn't know the cause."
+  effect: "From {time} on, {node} logged such a line at least {times}. raftlab doesn't know the cause."
   steps: *line-steps
 slow-writes:  # Other lines can report the same requests, so this kind doesn't add to the count of `slow-requests`.
   minor: true

@@ -268,6 +268,11 @@ class RepairFacts:
         return len(self._voters) == 2 and any({it.node, self._case.node} == {*self._voters} for it in outages)
 
     @property
+    def is_own_url(self) -> bool:
+        """The peer URL that the node's `--initial-cluster` lacks is the one that the cluster has for this node."""
+        return self._known.timeline.header.peer_urls.get(self._case.node) == self._case.logged.stored_url
+
+    @property
     def no_leader_yet(self) -> bool:
         """The node has started without data, and the files show no leader at all."""
         return not self._history.first("new-leader") and self._start is not None and self._start.has_no_data
