@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import re
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
 
@@ -14,6 +15,7 @@ from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.cells import REVERSE
 from raftlab.tui.demo import DemoScreen
 from raftlab.tui.learn import LearnScreen
+from raftlab.tui.reading_pause import ReadingPause
 from raftlab.tui.task import step_parts
 from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import Progress
@@ -101,6 +103,18 @@ async def test_the_notice_about_a_quick_key_goes_away_by_itself(monkeypatch: pyt
         async with asyncio.timeout(20):
             while "Too fast." in words_in(app, "#keys"):
                 await pilot.pause(0.05)
+
+
+def test_the_timer_of_an_old_notice_does_not_remove_the_new_notice(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: 0.0)
+    old, end_of_pause, new = Mock(), Mock(), Mock()
+    pause = ReadingPause(Mock(set_timer=Mock(side_effect=[old, end_of_pause, new])))
+    pause.begin()
+
+    pause.swallow_key()
+    pause.swallow_key()
+
+    assert [it.stop.called for it in (old, end_of_pause, new)] == [True, False, False]
 
 
 async def test_an_answered_question_stays_with_the_chosen_option() -> None:
