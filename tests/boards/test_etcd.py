@@ -95,7 +95,8 @@ def test_a_restored_node_lacks_the_keys_that_came_after_its_file(file: str, kept
 @pytest.mark.parametrize(
     ("step", "keys", "words"),
     [
-        (8, "", ["voters learners", "The second problem", "member remove ID", "=existing", "almost all entries."]),
+        (8, "", ["they can change the list", "The second problem", "Start n3", "member remove OLD_ID"]),
+        (8, "4 2 1 3 enter", ["Right.", "=existing", "almost all entries.", "--endpoints"]),
         (10, "", ["Thursday's backup Thursday 504", "Your shop writes", "Goal:"]),
         (10, "r", ["n1's database (revision 501)"]),
         (11, "", ["connection refused", "at its first start", "This lesson is done."]),
@@ -103,7 +104,7 @@ def test_a_restored_node_lacks_the_keys_that_came_after_its_file(file: str, kept
 )
 async def test_the_last_steps_show_their_table_and_their_text_together(step: int, keys: str, words: list[str]) -> None:
     async with showing(lambda: screen_at("etcd-from-zero", step), SMALL) as (app, pilot):
-        await pilot.press(*keys)
+        await pilot.press(*keys.split())
         shown = " ".join(words_on(app).split())
 
     assert [it for it in words if it not in shown] == []
