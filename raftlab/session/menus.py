@@ -89,7 +89,8 @@ class Menus:
         elif not crashed:
             self._display.refused(tr("There is no crashed node now."))
         else:
-            self._choose_node(tr("Which node should restart?"), Restart, None)
+            undamaged = (it for it in crashed if not self._cluster.nodes[it].torn)
+            self._choose_node(tr("Which node should restart?"), Restart, next(undamaged, None))
 
     def pause(self) -> None:
         """Ask which node pauses, or which paused node runs again."""

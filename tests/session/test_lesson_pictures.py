@@ -6,6 +6,7 @@ import re
 from itertools import combinations
 from math import dist
 from typing import TYPE_CHECKING
+from unittest.mock import Mock
 
 import pytest
 from msgspec.structs import replace
@@ -45,6 +46,7 @@ from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.lesson.show import LessonShow
 from raftlab.session.lesson.shown_position import result_position
 from raftlab.session.lesson.stills import last_committed
+from raftlab.session.menus import Menus
 from raftlab.tutor import Progress
 from raftlab.tutor.library import lesson_names, open_lesson
 from raftlab.view.looks import to_the_leader
@@ -1885,6 +1887,23 @@ def test_no_caption_begins_with_the_bare_name_a() -> None:
 
     assert [it for it in texts if it.startswith("a ")] == []
     assert any(it.startswith("Node a ") for it in texts)
+
+
+def test_the_menu_first_offers_a_node_that_can_start() -> None:
+    display = Mock(cluster=at("single-server-changes", 10).play.session.state)
+
+    Menus(display).restart()
+
+    (choice,) = display.ask.call_args.args
+    assert choice.options[choice.place].value == "n4"
+
+
+def test_a_node_with_a_damaged_disk_has_certainly_lost_entries() -> None:
+    show = at("single-server-changes", 10)
+
+    show.do(Restart("n3"))
+
+    assert show.players[0].current_beat.reason.startswith("n3 has lost entries that it had already saved.")
 
 
 def test_a_removed_node_has_another_label_than_a_learner() -> None:

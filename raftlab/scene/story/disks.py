@@ -45,7 +45,7 @@ class Disks:
         """Add a beat when a node doesn't start, because its disk is damaged."""
         draft = Draft(
             tr("{node} does not start. Its disk has lost data.", node=event.node),
-            tr("Perhaps {node} has lost entries that it had already confirmed to a leader.", node=event.node),
+            tr("{node} has lost entries that it had already saved. A commit can depend on them.", node=event.node),
         )
         self.walk.note(Beat("disk.torn", *self.walk.now, node=str(event.node), draft=draft))
 
