@@ -11,6 +11,7 @@ from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
 from raftlab.diagnose.playbook import Action
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft.advice import advice_for
+from raftlab.own_raft.elections import why_no_leader
 from raftlab.own_raft.facts import Facts
 from raftlab.own_raft.notes import perhaps_broken
 from raftlab.own_raft.rules import TEXTS_BY_RULE, texts_for
@@ -71,8 +72,6 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
     if doubt := timeline.header.doubt:
         reason = tr("To see why raftlab isn't sure, run `raftlab check` on the recording.")
         return Diagnosis(None, sentences(perhaps_broken(doubt), reason))
-    if not timeline.postings("BecameLeader"):
-        return Diagnosis(None, tr("raftlab finds no broken rule in this recording, but no node becomes the leader."))
     nodes = timeline.state(len(timeline) - 1).nodes
     logs = {name: it.log for name, it in nodes.items()}
     last = {name: it.committed_at_crash if it.status is CRASHED else it.commit_index for name, it in nodes.items()}
@@ -83,6 +82,11 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         origin = timeline.origin(events.index(event))
         return f"{origin.file}:{origin.line}" if origin else ""
 
+    if not timeline.postings("BecameLeader"):
+        verdict = tr("raftlab finds no broken rule in this recording, but no node becomes the leader.")
+        has_elections = len(logs) > 1 and timeline.postings("BecameCandidate")
+        hint = sentences(*why_no_leader(events, logs, timeline.header.has_real_times, place)) if has_elections else ""
+        return Diagnosis(None, sentences(verdict, hint), hint=hint)
     facts = Facts(events, logs, timeline.header.has_real_times, place)
     advice = advice_for(facts)
     hint, guess = advice.before_facts(has_failed=None), advice.after_facts(has_failed=None)

@@ -28,6 +28,25 @@ _MANY_REFUSALS: Final = 4
 _ROLE_CHANGES: Final = (e.BecameFollower, e.BecamePreCandidate, e.BecameCandidate, e.BecameLeader, e.NodeCrashed)
 
 
+def why_no_leader(
+    events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool, place: Callable[[e.Event], str]
+) -> list[str]:
+    """Return advice for a run without any leader: first the likely cause, then a list of the usual causes."""
+    if advice := refused_votes(events, logs, first=1, place=place):
+        return [advice]
+    items = [
+        tr("A node must reset its vote when it sees a higher term."),
+        tr("A candidate must count its own vote."),
+        tr("When a candidate's timer runs out, it must start an election in a new term."),
+        tr("A voter must accept an equal log as up to date: compare the last indexes with `>=`, not `>`."),
+    ]
+    starts = (it for it in events if type(it) is e.BecameCandidate)
+    if has_clock and (advice := equal_timeouts(starts, len(logs))):
+        return [sentences(advice, tr("If your timeouts are already random, check these things:")), *items]
+    start = sentences(stuck_candidates(events, len(logs)), tr("If your test needs a leader, check these things:"))
+    return [start, tr("Each node must choose a new random timeout for each election."), *items]
+
+
 def many_winners(facts: Facts) -> str:
     """Return advice if restarts can't explain the number of winners. Partitions can, so a correct run gets it, too."""
     if len(facts.wins) - sum(type(it) is e.NodeRestarted for it in facts.events) < _MANY_WINS:
@@ -79,10 +98,14 @@ def refused_votes(
                 "So the log of {candidate} is new enough for this vote. Check how your code compares the logs in "
                 "RequestVote. First compare the terms of the last entries. Only if they are equal, compare the lengths."
             ).format(candidate=candidate)
+            ends = [_last_entry(it, logs[it]) for it in (candidate, node)]
+            conditions = tr(
+                "Check each condition for a vote in RequestVote. In a new term, a node has no vote yet. "
+                "So it can vote for a candidate of this term."
+            )
             return sentences(
                 fact,
-                *(_last_entry(it, logs[it]) for it in (candidate, node)),
-                advice,
+                *([*ends, advice] if logs[candidate].last_index else [conditions, *ends]),
                 tr("An equal log gets the vote, so write `>=`, not `>`.") if own == other else "",
                 tr("Also check the `lastLogIndex` and `lastLogTerm` that the candidate sends."),
             )

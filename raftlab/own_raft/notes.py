@@ -5,13 +5,12 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.events import BecameCandidate
 from raftlab.core.invariants.recorded import Assumption, State, Violation
 from raftlab.core.invariants.recorded.disks import KILL_US
 from raftlab.core.model import FOLLOWER, LEADER
 from raftlab.importers.own_raft.hints import ZERO_AS_NO_VOTE, can_show_elections, termless_snapshot, zero_breaks_rule
 from raftlab.language import listed, sentences, shown, tr
-from raftlab.own_raft.elections import equal_timeouts, refused_votes, stuck_candidates
+from raftlab.own_raft.elections import why_no_leader
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -127,24 +126,9 @@ def only_lacks_leader(recording: Recording, trace: Imported) -> bool:
 
 
 def _no_leader(recording: Recording, trace: Imported) -> str:
-    """Return a note with the usual causes. If the recording points to one cause, name it first."""
-    logs = {it.node: it.log for it in recording.states}
-    if advice := refused_votes(trace.events, logs, first=1, place=partial(recording.place_of_event, trace)):
-        return sentences(NO_LEADER, advice)
-    items = [
-        tr("A node must reset its vote when it sees a higher term."),
-        tr("A candidate must count its own vote."),
-        tr("When a candidate's timer runs out, it must start an election in a new term."),
-        tr("A voter must accept an equal log as up to date: compare the last indexes with `>=`, not `>`."),
-    ]
-    starts = (it for it in trace.events if type(it) is BecameCandidate)
-    if recording.has_clock and (advice := equal_timeouts(starts, len(recording.nodes))):
-        start = sentences(NO_LEADER, advice, tr("If your timeouts are already random, check these things:"))
-    else:
-        advice = stuck_candidates(trace.events, len(recording.nodes))
-        start = sentences(NO_LEADER, advice, tr("If your test needs a leader, check these things:"))
-        items.insert(0, tr("Each node must choose a new random timeout for each election."))
-    return NEXT_ITEM.join([start, *items])
+    logs, place = {it.node: it.log for it in recording.states}, partial(recording.place_of_event, trace)
+    start, *items = why_no_leader(trace.events, logs, recording.has_clock, place)
+    return NEXT_ITEM.join([sentences(NO_LEADER, start), *items])
 
 
 def perhaps_broken(doubt: Doubt) -> str:

@@ -1748,7 +1748,31 @@ def test_refused_votes_are_named_if_no_node_ever_wins(path):
     text = said(path, ";".join(term.format(it, *("ab" if it % 2 else "ba")) for it in range(1, 11)))
 
     assert "becomes the leader. In 5 terms without a winner, a is the only candidate" in text
-    assert "run.jsonl:21). The log of a is empty. The log of b is empty." in text
+    assert "run.jsonl:21). Check each condition for a vote in RequestVote." in text
+    assert "The log of a is empty. The log of b is empty. An equal log gets the vote" in text
+    assert "First compare the terms" not in text
+
+
+@pytest.mark.parametrize(
+    ("term", "count", "cause"),
+    [
+        ("a term={0} role=candidate vote=a ms=200", 2, "A candidate must count its own vote."),
+        ("a term={0} role=candidate vote=a; b term={0} role=candidate vote=b", 1, "a and b are candidates in term 1"),
+        ("a term={0} role=candidate vote=a ms=200; b term={0} role=candidate vote=b ms=1", 12, "almost the same time"),
+        ("{1} term={0} role=candidate vote={1} ms=200; {2} term={0} role=follower vote=none", 10, "run.jsonl:21"),
+    ],
+)
+def test_if_no_node_ever_wins_diagnose_names_the_same_cause_as_check(path, term, count, cause):
+    checked = said(path, ";".join(term.format(it, *("ab" if it % 2 else "ba")) for it in range(1, count + 1)))
+
+    assert cause in checked
+    assert cause in " ".join(run("diagnose", path).stdout.split())
+
+
+def test_diagnose_gives_no_advice_about_elections_if_the_nodes_only_start(path):
+    path.write_text(recording("a down=true"))
+
+    assert run("diagnose", path).stdout.split("no node becomes the leader.")[1].strip() == ""
 
 
 def test_a_longer_log_with_an_older_term_is_no_reason_to_refuse_a_vote(path):
