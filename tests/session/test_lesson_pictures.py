@@ -1906,6 +1906,10 @@ def test_a_node_with_a_damaged_disk_has_certainly_lost_entries() -> None:
     assert show.players[0].current_beat.reason.startswith("n3 has lost entries that it had already saved.")
 
 
+def test_the_slow_answer_is_in_the_picture_that_speaks_of_it_and_not_among_the_votes() -> None:
+    assert ["yes (term 1)" in it for it in pictures("commit", 9)] == [False, True, False, False]
+
+
 def test_a_removed_node_has_another_label_than_a_learner() -> None:
     show = at("single-server-changes", 10)
     show.do(ChangeMembers(("n1", "n2"), ("n4",)))

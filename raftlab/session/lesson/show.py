@@ -23,7 +23,7 @@ from raftlab.session.lesson.details import add_details
 from raftlab.session.lesson.outlook import look_ahead
 from raftlab.session.lesson.playlist import Playlist, adapt_beats
 from raftlab.session.lesson.shown_position import position_on_screen
-from raftlab.session.lesson.stills import last_committed, slow_message, still_player, why_outdated
+from raftlab.session.lesson.stills import keep_slow_message, last_committed, slow_message, still_player, why_outdated
 from raftlab.session.lesson.tables import StepTables
 from raftlab.session.player import Player
 
@@ -364,6 +364,7 @@ class LessonShow:
             if show is not None:
                 adapt_beats(self.play, show)
                 self._add_detail(show)
+                keep_slow_message(self.play, lane, self.play.start.positions[number], show)
                 self.players[number] = Player(lane, show)
                 self._playlist.add(number, show, skips_lost_elections=is_brief)
         if stop_us is not None:

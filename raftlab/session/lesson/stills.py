@@ -64,6 +64,16 @@ def slow_message(play: LessonPlay, lane: Lane, first: int) -> tuple[Flying, ...]
     return (_on_its_way(sent, lane),) if sent else ()
 
 
+def keep_slow_message(play: LessonPlay, lane: Lane, first: int, show: Show) -> None:
+    """In a `watch` step, draw the message that the text is about until it arrives. Skip beats with other messages."""
+    if play.step.kind != "watch" or not (sent := _oldest_message(play, lane.timeline.state(first))):
+        return
+    for number, beat in enumerate(show.beats):
+        has_room = not (show.act(number).flights or show.act(number).end.arrows())
+        if has_room and sent in lane.timeline.state(show.last_of(number)).flights.values():
+            beat.look = replace(beat.look, waiting_flight=_flight_of(sent, lane))
+
+
 def slow_arrival_us(play: LessonPlay) -> int | None:
     """Return when the message that the step's text is about will arrive, or None if it isn't on its way."""
     lane, first = play.session.lanes[play.session.focus], play.start.positions[play.session.focus]
