@@ -167,7 +167,11 @@ class BeatActs:
             act = with_check_answer(act)
         if self._is_lesson and number and beat.is_about("entry.yes", "stays", *COMMIT_KINDS):
             # A lesson's text can be about a deletion, so the last picture must still show it.
-            act = act.changed(lambda it: replace(it, deleted=self.act(number - 1).end.deleted))
+            deleted = self.act(number - 1).end.deleted
+            if deleted and beat.is_about("stays"):  # The text can compare it with the deletions of other nodes.
+                earlier = (it for at in range(number - 1) for it in self.act(at).end.deleted)
+                deleted = (*dict.fromkeys(it for it in earlier if it[0] not in dict(deleted)), *deleted)
+            act = act.changed(lambda it: replace(it, deleted=deleted))
         return act
 
     def _start_us(self, number: int) -> int:

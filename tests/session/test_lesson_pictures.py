@@ -1910,6 +1910,12 @@ def test_the_slow_answer_is_in_the_picture_that_speaks_of_it_and_not_among_the_v
     assert ["yes (term 1)" in it for it in pictures("commit", 9)] == [False, True, False, False]
 
 
+def test_the_last_picture_of_figure_7_has_the_old_entries_of_both_repaired_logs() -> None:
+    deleted = last_scenes("figure-7", 1)[0].after.deleted
+
+    assert [(name, cell.index) for name, cell in deleted] == [("e", 6), ("e", 7), *(("f", it) for it in range(4, 12))]
+
+
 def test_a_removed_node_has_another_label_than_a_learner() -> None:
     show = at("single-server-changes", 10)
     show.do(ChangeMembers(("n1", "n2"), ("n4",)))
