@@ -35,7 +35,8 @@ DATA = {
     r".+\.(purposes|remarks|asides|surprises)\..+|"
     r".+\.(title|sentence|why|with_rule|mistake|failure|goes_on|on_note|about|question|hint|own_hint|answer|symptom"
     r"|doubt|harm|danger|predict|verdict|damage_notes)",
-    "lessons/scenarios/*.yaml": r"title|topic|teaches|beats(_without)?\.(say|why|ask|options|because|frames\.label)",
+    "lessons/scenarios/*.yaml": r"title|topic|teaches|notes"
+    r"|beats(_without)?\.(say|why|ask|options|because|frames\.label)",
     "lessons/lecture/scenarios/*.yaml": r"title|teaches",
     "lessons/lecture/lecture.yaml": r"title|about|scenes\.(title|rule|before_buyer|(long_)?notes"
     r"|(beats(_without)?|rule_beat)\.(say|why|ask|options|because|handout|frames\.label))",

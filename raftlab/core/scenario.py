@@ -84,7 +84,7 @@ class Scenario(Struct, frozen=True):
     or never if `end_us` is None. `off` names the broken rules that the nodes use. `links`, `clocks` and `disks` list
     only the links, clocks and disks with their own settings. raftlab shows the run as pictures with captions, and
     `beats` has the author's changes to these pictures and captions. On a projector, the key `o` shows the run with the
-    broken rule `without`, and `beats_without` has the beats of that run.
+    broken rule `without`, and `beats_without` has the beats of that run. Only the teacher sees the `notes`.
     """
 
     name: str = "scenario"
@@ -107,6 +107,7 @@ class Scenario(Struct, frozen=True):
     beats: tuple[StoryLine, ...] = ()
     without: str = ""
     beats_without: tuple[StoryLine, ...] = ()
+    notes: str = ""
 
     def created(self) -> ClusterCreated:
         """Return the first event of the trace."""

@@ -46,7 +46,7 @@ _NAME = re.compile(r"[A-Za-z][A-Za-z0-9_-]*")
 KEYS: Final = (
     "title", "topic", "teaches", "nodes", "learners", "needs-odd", "seed", "parameters", "disk", "disks", "link",
     "regions", "wan", "links", "clocks", "workload", "workloads", "until", "off", "script", "histories",
-    "beats", "without", "beats_without",
+    "beats", "without", "beats_without", "notes",
 )  # fmt: skip
 
 WORKLOAD: Final[dict[str, settings.Setting]] = {
@@ -95,6 +95,7 @@ def read_fields(reader: Reader, name: str) -> Scenario:
         name=name,
         title=tr(fields["title"].text()) if "title" in fields else name,
         teaches=tr(fields["teaches"].text()) if "teaches" in fields else "",
+        notes=tr(fields["notes"].text()) if "notes" in fields else "",
         nodes=nodes,
         seed=fields["seed"].integer(0) if "seed" in fields else 1,
         parameters=parameters,

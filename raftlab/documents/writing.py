@@ -50,6 +50,8 @@ def _lines(scenario: Scenario) -> Iterator[str]:
         yield f"topic: {write_text(scenario.topic)}"
     if scenario.teaches:
         yield f"teaches: {write_text(scenario.teaches)}"
+    if scenario.notes:
+        yield f"notes: {write_text(scenario.notes)}"
     numbered = numbered_nodes(len(scenario.nodes))
     yield f"nodes: {len(numbered) if scenario.nodes == numbered else write_list(scenario.nodes)}"
     if scenario.learners:

@@ -69,7 +69,7 @@ def scenario_part(name: str, first: str | None = None, last: str | None = None) 
         asked = asked_range(lane.timeline, first, last)
         return Player(lane, Show(tell(lane.timeline, scenario.topic, start=asked.start, stop=asked.stop)))
 
-    return Part(scenario.name, scenario.title, begin, without=without_rule(scenario))
+    return Part(scenario.name, scenario.title, begin, notes=scenario.notes, without=without_rule(scenario))
 
 
 def without_rule(scenario: Scenario) -> Part | None:

@@ -144,8 +144,15 @@ def test_a_teacher_can_read_the_notes_without_a_window() -> None:
     assert (result.exit_code, result.output.count("Planned time: ")) == (0, 6)
 
 
+def test_a_scenario_can_have_notes() -> None:
+    result = CliRunner().invoke(main, ["show", "joint-consensus", "--notes"])
+
+    assert result.exit_code == 0
+    assert "Can n1 commit it?" in result.stdout
+
+
 @pytest.mark.parametrize("arguments", ["leader-crash", "lecture --export a.png"])
-def test_notes_are_refused_for_a_scenario_and_with_an_export(arguments: str) -> None:
+def test_notes_are_refused_for_a_scenario_without_notes_and_with_an_export(arguments: str) -> None:
     result = CliRunner().invoke(main, ["show", *arguments.split(), "--notes"])
 
     assert (result.exit_code, result.stdout) == (2, "")
