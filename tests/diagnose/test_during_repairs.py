@@ -437,14 +437,15 @@ def test_the_answer_fits_the_state_of_the_repair(folder: str, right: str, wrong:
     assert wrong not in text
 
 
-@pytest.mark.parametrize("zone", ["Z", "+0800"])
-def test_a_line_of_gos_own_logger_has_the_time_zone_of_the_file(zone: str, tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("zone", "first_line", "right"),
+    [("Z", 1, "this at 22:49:38"), ("+0800", 1, "this at 14:49:38"), ("+0800", 90, "an error at 14:50:00")],
+)
+def test_a_line_of_go_has_the_time_zone_of_the_file(zone: str, first_line: int, right: str, tmp_path: Path) -> None:
     lines = gzip.decompress((OUTAGES.parent / "during-repairs" / "accept-fails" / "n1.log.gz").read_bytes()).decode()
-    (tmp_path / "n1.log").write_text(lines.replace('Z",', f'{zone}",'))
+    (tmp_path / "n1.log").write_text(lines.replace('Z",', f'{zone}",').split("\n", first_line - 1)[-1])
 
-    finding = diagnosed(tmp_path / "n1.log").findings[0]
-
-    assert round((finding.steps[1].at_us - finding.steps[0].at_us) / 1_000_000) in (22, 23)
+    assert right in diagnosed(tmp_path / "n1.log").findings[0].effect
 
 
 def test_the_main_finding_shows_no_rebuild_if_a_start_is_enough(tmp_path: Path) -> None:

@@ -25,7 +25,7 @@ _GO_STOPS: Final = re.compile(
 """Go itself prints these lines, and then ends the process."""
 _ACCEPT_FAILS: Final = re.compile(rb"(\d{4}/\d\d/\d\d \d\d:\d\d:\d\d) (http: Accept error: [^;\r\n]*)")
 """Go's HTTP server prints this line, with the local time. It is the first sign that etcd has too many open files."""
-_ZONE: Final = re.compile(r"(?<=\d)(?:Z|[+-]\d\d:?\d\d)$")
+_LOCAL_TIME: Final = re.compile(r".*\d\d:\d\d:\d\d[.\d]*(?P<zone>Z|[+-]\d\d:?\d\d|)")
 _FAULT: Final = "fatal error: fault"  # not translated
 _CALL_IN_BOLT: Final = re.compile(rb"\S*/b?bolt\.")
 _FIRST_CALLS: Final = 14
@@ -55,9 +55,7 @@ def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) ->
             facts.lines[-1].fact.is_untimed = True
         return NOTHING_NEW if reason and _repeats_a_panic(facts, text) else reason
     if failure := _ACCEPT_FAILS.match(line):
-        stamp, text = (it.decode("utf-8", "replace") for it in failure.groups())
-        stamp = "" if wrapping.stamp else stamp + _last_zone(facts)
-        return facts.add(number, wrapping, stamp, "note", (f"warning: {text}",), is_coarse=True)
+        return _accept_error(facts, number, failure, wrapping)
     if call := _CALL_IN_BOLT.match(line):
         _add_place_of_fault(facts, number, call[0].decode("utf-8", "replace").rstrip("."))
     found = BARE_MATTERS.match(line) if wrapping.stamp else None
@@ -69,10 +67,16 @@ def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) ->
     return _raft(facts, number, text, "", wrapping)
 
 
-def _last_zone(facts: FileFacts) -> str:
-    """Return the time zone of the previous line, such as "+0800". Return "" if this line names no zone."""
-    zone = _ZONE.search(facts.lines[-1].fact.stamp) if facts.lines else None
-    return zone[0] if zone else ""
+def _accept_error(facts: FileFacts, number: int, failure: re.Match[bytes], wrapping: Wrapping) -> str | None:
+    """Add a line of Go's HTTP server. Its time has no zone, so it needs a prefix with a time, or an earlier line."""
+    stamp, text = (it.decode("utf-8", "replace") for it in failure.groups())
+    if wrapping.stamp:
+        stamp = ""
+    elif facts.lines and (earlier := _LOCAL_TIME.fullmatch(facts.lines[-1].fact.stamp)):
+        stamp += earlier["zone"]
+    else:
+        return NOT_RAFT
+    return facts.add(number, wrapping, stamp, "note", (f"warning: {text}",), is_coarse=True)
 
 
 def _add_place_of_fault(facts: FileFacts, number: int, library: str) -> None:
