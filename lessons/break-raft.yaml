@@ -219,7 +219,7 @@ rules:
     protects: Liveness
     why: "A node that can't hear the leader starts elections. Its higher term makes the leader step down. With PreVote, this node keeps its term. The nodes in this run also lack a second rule that would help: ignore vote requests while you hear a leader."
     with_rule: n3 first asks whether it could win. No answer arrives, because neither n1 nor n2 can reach n3. So n3 stays in term 1, and n1 stays the leader. n1 commits all 30 commands.
-    failure: 12 commands find no leader. For 3 more, n2 steps down before it can answer.
+    failure: 12 commands fail because they find no leader. 3 more fail because n2 steps down before it answers.
     asides:
       4: Plain Raft allows this election. It is a mistake only in a cluster that should use PreVote, an optional extension.
       11: A client has begun to send 30 commands, from `x=1` to `x=30`.
@@ -322,7 +322,7 @@ experiments:
       - *commit
       - n1 is a leader, too, and knows nothing about `x=1`. n1 has the same term as n2, so n2 follows it.
       - n1's log was empty, so `x=2` becomes its entry 1.
-      - "With one leader in a term, an entry's number and term are enough to recognize it. But term 1 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
+      - "Normally, two entries with the same number and term are equal. But term 1 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
       - "{apply} n1 and n3 committed different commands. So `x` is 2 on n1, but 1 on n3. Repairing the network doesn't help, because a node never undoes an applied command."
     hint: No node has restarted. Which candidates get a vote from n2?
@@ -411,7 +411,7 @@ experiments:
       - *commit
       - n1 is a leader, too, and knows nothing about `x=1`. n1 has the same term as n2, so n2 follows it.
       - n1's log was empty, so `x=2` becomes its entry 1.
-      - "With one leader in a term, an entry's number and term are enough to recognize it. But term 2 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
+      - "Normally, two entries with the same number and term are equal. But term 2 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
       - "{apply} n1 and n3 committed different commands. So `x` is 2 on n1, but 1 on n3. Repairing the network doesn't help, because a node never undoes an applied command."
     hint: n1 has won only term 1. Should n1 be a leader in term 2?

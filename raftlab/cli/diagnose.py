@@ -39,8 +39,8 @@ lazy from raftlab.session import Opened
     "--all-steps",
     is_flag=True,
     help=tr(
-        "In the text, show each step of a rebuild, even if the rebuild is only the last resort. "
-        "The other formats always have these steps."
+        "Show all steps for rebuilding the cluster, even if you should try something else first. "
+        "Only the format `text` can hide these steps."
     ),
 )
 @with_verdict()
@@ -54,8 +54,7 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
     so event 0 is on line 2.
 
     Exit code 1 means that the answer reports a broken rule of Raft. For other problems, the exit code is 0. If a
-    node's data was lost or replaced, a rule can look broken. Then the answer doesn't report this rule, but `raftlab
-    debug` shows it.
+    node's data was lost or replaced, a rule can look broken. In this case, only `raftlab debug` shows it as broken.
     """
     try:
         opened = open_to_read(traces, kind, form)

@@ -66,7 +66,7 @@ class _WithKinds(click.Command):
     "--import-kind",
     "import_kind",
     metavar="KIND",
-    help=tr("The log format, or a YAML file with patterns. In other commands, this option is called `--kind`."),
+    help=tr("The log format, or a YAML file with patterns. Here, `--kind` chooses events instead."),
 )
 @format_option
 def command(

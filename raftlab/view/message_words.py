@@ -175,7 +175,7 @@ def _append_answer(message: m.AppendEntriesReply) -> str:
         if matched and matched is not UNKNOWN:
             return tr("ok, our logs match up to entry {index}", index=matched)
         # Don't say "ok": etcd also sends such an answer to an old leader, only to tell it the higher term.
-        return by_term(message.term or None, tr("I got your message (my term is {term})"), tr("I got your message"))
+        return by_term(message.term or None, tr("my term is {term}"), tr("I got your message"))
     # A follower also refuses a message with an old term. So mention its log only if there is a conflict index.
     rejected, conflict = message.rejected_index, message.conflict_index
     if rejected and rejected is not UNKNOWN and conflict and conflict is not UNKNOWN:

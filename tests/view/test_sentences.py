@@ -80,7 +80,7 @@ def test_a_configuration_is_told_whole_in_a_sentence_and_in_a_word_in_a_slot() -
         (Result("repeated", "7"), ". This entry repeats an earlier request, so nothing changes."),
         (Result("error", "the value of x is not an integer"), ". The command fails: the value of x is not an integer."),
         (Result("ok", "7"), ". The answer is `7`."),
-        (Result("nothing"), ". All keys keep their values."),
+        (Result("nothing"), ". The data doesn't change."),
         (UNKNOWN, "."),
     ],
 )
@@ -94,7 +94,7 @@ def test_a_batch_is_applied() -> None:
     assert at(e.EntriesApplied, 4, (Result("else"), results[1])) == (
         "n1 applies entries 4 to 5. Entry 4: The condition is false, so nothing changes. Entry 5: `x` becomes `3`."
     )
-    assert at(e.EntriesApplied, 4, results[:1]) == "n1 applies entry 4. All keys keep their values."
+    assert at(e.EntriesApplied, 4, results[:1]) == "n1 applies entry 4. The data doesn't change."
 
 
 def test_a_refused_change_of_members_names_its_rule() -> None:
@@ -308,4 +308,4 @@ def test_a_run_of_modified_raft_says_so_when_it_begins() -> None:
 def test_an_answer_that_confirms_no_entry_is_not_called_ok() -> None:
     answer = e.MessageSent(40, "n1", None, None, "n3", m.AppendEntriesReply(6, success=True))
 
-    assert describe(answer) == 'n1 answers n3: "I got your message (my term is 6)".'
+    assert describe(answer) == 'n1 answers n3: "my term is 6".'

@@ -137,7 +137,7 @@ def _outcome(first: int, results: tuple[Result, ...]) -> str:
     """Return sentences about the results of the entries from index `first` on."""
     outcomes = {result.outcome for result in results}
     if outcomes == {"nothing"}:
-        return tr("All keys keep their values")
+        return tr("The data doesn't change")
     if len(results) == 1:
         return result_text(results[0])
     texts: Iterable[str] = map(result_text, results)
@@ -190,8 +190,8 @@ def _confirmed(event: e.LeadConfirmed) -> str:
     if not event.sent_us:
         return tr("{peer} has answered a message from {node}", peer=event.peer, node=event.node)
     return tr(
-        "{node} sent a message at {sent} (on {node}'s clock), and {peer} has answered it. "
-        "So {peer} was still {node}'s follower after that time",
+        "{peer} has answered {node}'s message from {sent} (on {node}'s clock). "
+        "So {node} knows that {peer} still followed it then. A leader needs this for reads",
         peer=event.peer,
         node=event.node,
         sent=format_us(event.sent_us),
