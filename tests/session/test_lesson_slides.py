@@ -1270,7 +1270,7 @@ def test_no_bar_of_reached_nodes_distracts_from_the_explanation_of_a_task(step: 
         ("reads", "exam-restart", "n3 asks the others", "it can't hear n1"),
         ("figure-8", "save", "Save", "`y=4`"),
         ("figure-8", "on-four-of-five", "The answer is", "The answer is C: “No:"),
-        ("figure-8", "votes-came-first", "n5 could erase it", "Why didn't the vote rule"),
+        ("figure-8", "votes-came-first", "n5 still erased it", "Why didn't the vote rule"),
     ],
 )
 def test_a_slide_has_what_its_sentence_needs(lesson: str, step: str, sentence: str, words: str) -> None:
