@@ -1110,7 +1110,7 @@ def test_a_useless_restart_of_the_disturbing_node_runs_on_to_its_verdict(command
     assert show.play.verdict is not None
     assert show.play.verdict.name == "stepped-down"
     # The caption names no term, because n1 can start another election while its answer is on the way.
-    assert "n1 answers n3 with a higher term, so n3 steps down." in sentences
+    assert "n3 sees a higher term in n1's answer and steps down." in sentences
 
 
 def solved(lesson: str, step: str) -> LessonShow:

@@ -659,7 +659,7 @@ def test_the_caption_says_that_a_higher_term_came_in_an_answer() -> None:
     it = at_step(lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[11], 5)
     press(it, "1", "c", "n", "x", "n")
 
-    assert scene_of(it).sentence == "n2 answers n3 with a higher term, so n3 steps down."
+    assert scene_of(it).sentence == "n3 sees a higher term in n2's answer and steps down."
 
 
 @pytest.mark.parametrize(

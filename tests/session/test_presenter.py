@@ -1309,7 +1309,7 @@ def test_the_preview_of_a_cut_counts_with_each_sides_own_lists(sentence: str, ke
     [
         (FAST_JOINT, "4 of 6 nodes confirm", "5 c 6 c", 'n5 confirmed "old+new" before it stopped.'),
         ("joint-consensus", "4 of 6 nodes confirm", "2 c", 'n5 confirms "old+new", too.'),
-        ("bridge-partition", "so it starts an election", "w", "n2 answers n3 with a higher term, so n3 steps down"),
+        ("bridge-partition", "so it starts an election", "w", "n3 sees a higher term in n2's answer and steps down"),
     ],
 )
 def test_a_what_if_says_why_an_entry_is_committed_or_a_crown_goes(

@@ -149,7 +149,7 @@ def _draft(beat: StepDown, *, is_answer: bool, is_outdated: bool) -> Draft:
     if beat.is_about("down.seen"):
         return _without_cause(name)
     if is_answer:
-        text = tr("{sender} answers {name} with a higher term, so {name} steps down.", sender=beat.sender, name=name)
+        text = tr("{name} sees a higher term in {sender}'s answer and steps down.", sender=beat.sender, name=name)
         because = tr("A leader can't ignore an answer with a higher term.")  # It can ignore a vote request.
         if is_outdated:  # The sender's term has risen while the answer was on its way. The picture shows both terms.
             earlier = tr("{node} sent this answer when it was still in term {term}.", node=beat.sender, term=beat.term)
