@@ -163,15 +163,18 @@ def _hears(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Bo
 
 
 def _times(
-    table: Table, cluster: Cluster, time_us: Callable[[Node], int | None], full_us: int = 1
+    table: Table, cluster: Cluster, time_us: Callable[[Node], int | None], full_us: int = 1, no_time: str = _NONE
 ) -> Iterator[tuple[Box, ...]]:
-    """Yield a row with a time bar for each node. In a name such as "n1 in Paris", the first word is the node."""
+    """Yield a row with a time bar for each node. In a name such as "n1 in Paris", the first word is the node.
+
+    A running node without a time gets the text `no_time`.
+    """
     nodes = [cluster.nodes.get(name.partition(" ")[0]) for name in table.names]
     times = [time_us(node) if node and runs(cluster, node.name) else None for node in nodes]
     full_us = max([full_us, *filter(None, times)])
     for node, time in zip(nodes, times, strict=True):
         if node is None or time is None:
-            yield (Box(_STOPPED.get(node.status, _NONE) if node else _NONE, "muted"),)
+            yield (Box(_STOPPED.get(node.status, no_time) if node else _NONE, "muted"),)
         else:
             yield (_time_bar(node, time, full_us),)
 
@@ -191,7 +194,7 @@ def _timers(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
     # A beat can stop inside a node's step: the old timer has run out, and the new one starts a few events later.
     cluster, after_step = timeline.state(position), timeline.state(timeline.step_end(position))
     event = timeline.event(position) if position >= 0 else None
-    return _times(table, cluster, left_us, table.full_us or cluster.parameters.election_timeout_max_us)
+    return _times(table, cluster, left_us, table.full_us or cluster.parameters.election_timeout_max_us, tr("no timer"))
 
 
 def _clocks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:

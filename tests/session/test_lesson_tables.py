@@ -48,7 +48,7 @@ def words(show: LessonShow) -> str:
     ("tables", "actions", "expected"),
     [
         ("values: [x]", "{crash: n3}, {propose: x=1}", "x n1: 1 n2: 1 n3: down"),
-        ("timers: [n1, n2, n9]", "{wait: 198ms}, {crash: n2}", "time left n1: none n2: down n9: none"),
+        ("timers: [n1, n2, n9]", "{wait: 198ms}, {crash: n2}", "time left n1: no timer n2: down n9: none"),
         ("timers: [n2]", "{pause: n2}", "time left n2: paused"),
         ("values: [x]", "{crash: n3}", "x n1: none n2: none n3: down"),
         ("disks: [n1, n2]", "{disk: {node: n2, fsync: 20ms}}", "disks n1: 0 ms n2: 20 ms"),
