@@ -32,6 +32,7 @@ from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.story import status
 from raftlab.session import Lane
 from raftlab.session.changes import parameter_change
+from raftlab.session.lesson.controls import LessonControls
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.lesson.show import LessonShow
 from raftlab.tutor import Progress
@@ -852,13 +853,26 @@ def test_a_low_picture_has_room_for_all_nodes(name: str, monkeypatch: pytest.Mon
                 assert all(row.name in picture for row in scene.after.rows)
 
 
+def test_a_stop_before_a_failure_says_that_waiting_will_fail() -> None:
+    controls = LessonControls(course_step("partition-recovery", "survive").play, lambda: None)
+
+    controls.give(Restart("n5"))
+    controls.show.finish()
+    assert "this try will fail" in controls.remark
+
+    controls.show.play_on()
+    controls.show.finish()
+    assert controls.play.verdict is not None
+    assert controls.play.verdict.name == "without-it"
+
+
 def test_without_a_majority_a_task_waits_before_the_next_election() -> None:
     show = LessonShow(LessonPlay(*open_lesson("vote-rule"), Progress(), "shorter-wins"))
 
     show.do(Crash("n2"))
     show.finish()
 
-    assert show.stops_early
+    assert (show.stops_early, show.will_fail) == (True, False)
     assert show.play.session.state().nodes["n3"].current_term == 2
 
 

@@ -52,11 +52,13 @@ class Outlook(NamedTuple):
 
     The animation must wait for the learner before `stop_us`, unless this is None. `is_solved` means that the goal
     will be reached. If the learner can't prevent a failure any more, nobody looks at the goal, and this is false.
+    `will_fail` means that the animation waits because the try is about to fail.
     """
 
     shows: list[Show]
     is_solved: bool = False
     stop_us: int | None = None
+    will_fail: bool = False
 
 
 def look_ahead(play: LessonPlay, firsts: Sequence[int], last_command: str) -> Outlook:
@@ -83,7 +85,7 @@ def look_ahead(play: LessonPlay, firsts: Sequence[int], last_command: str) -> Ou
         return Outlook(shows)
     picks_candidate = "timer" in play.allowed and last_command in ("crash", "restart")
     if result.is_solved or (result.fails_at_us is not None and not picks_candidate):
-        return Outlook(shows, result.is_solved, result.fails_at_us)
+        return Outlook(shows, result.is_solved, result.fails_at_us, will_fail=not result.is_solved)
     stops_us = (result.fails_at_us, _first_unwanted_election(play, shows, picks_candidate=picks_candidate))
     return Outlook(shows, stop_us=min((it for it in stops_us if it is not None), default=None))
 
