@@ -47,7 +47,8 @@ def test_a_pre_candidate_is_no_follower() -> None:
 def test_playing_shows_only_the_beats_so_far() -> None:
     sheets = [it.sheet() for it in at_step("repair").boards[-1].move("play", "n3:184")]
 
-    assert len(sheets) == 3
+    assert len(sheets) == 2
+    assert sheets[-1].rows[-2][-1].text == "(We repair the network.)"  # A line of n3 would look like the cause.
     assert [it.text for it in sheets[-1].rows[-1][1:]] == ["n3:", "became follower at term 6"]
     assert "MsgAppResp" not in repr(sheets)
 

@@ -38,7 +38,7 @@ def shapes(view: LectureScreen) -> dict[str, Shape]:
         ("reads", "no-votes", "n1 gets n3's request, but ignores it.", {"rival n3 n1", "arrow n3 n2 vote?"}),
         ("reads", "no-votes", "As long as n2 gets", {"rival n3 n1", "arrow n3 n2 vote?"}),
         ("reads", "exam-restart", "n2 ignores the request.", {"arrow n3 n2 vote?"}),
-        ("a-real-outage", "exam-operator", "but ignores it.", {"arrow n1 n2 vote?"}),
+        ("a-real-outage", "exam-operator", "but ignores it.", {"rival n1 n3"}),
     ],
 )
 def test_an_ignored_request_arrives_and_nothing_is_lost(lesson: str, step: str, sentence: str, arrows: set) -> None:

@@ -1165,9 +1165,14 @@ def test_a_small_picture_names_both_entries_that_were_applied_at_one_index() -> 
 
 
 def test_the_terms_in_the_end_of_a_long_log_all_keep_their_t() -> None:
-    lines = small_pictures(solved("a-real-outage", "exam-operator"), 10)[-1]
+    show = LessonShow(LessonPlay(*open_lesson("a-real-outage"), Progress(), "exam-operator"))
+    for command in (Propose("x=1"), Propose("x=2"), Propose("x=3"), ChangeMembers(("n2", "n3"))):
+        show.do(command)
+        show.finish()
+    lines = small_pictures(show, 10)[-1]
 
-    assert " ".join(next(it for it in lines if "n2 3" in it).split()).endswith("t2 x=1 t3 – t3 x=3 t3 -n1")
+    assert any("…" in it for it in lines)
+    assert " ".join(next(it for it in lines if "n2 3" in it).split()).endswith("t3 x=1 t3 x=2 t3 x=3 t3 -n1")
 
 
 def test_a_caption_says_why_an_answer_has_a_lower_term_than_its_sender() -> None:
