@@ -1548,6 +1548,13 @@ def test_a_step_without_an_animation_can_have_its_own_caption() -> None:
     assert at("log-replication", 13).players[0].scene().sentence == "In our first cluster, n4 has repaired n5's log."
 
 
+def test_the_exam_has_wide_boxes_for_request_numbers_only_in_its_question_about_a_session() -> None:
+    session, next_step = (at("final-exam", step).players[0].scene().after for step in (15, 16))
+
+    assert session.rows[1].log[1].text == "#1 add x 1"
+    assert next_step.longest < session.longest
+
+
 def test_an_ignored_vote_request_gets_no_answer() -> None:
     (lesson := at("a-real-outage", 8)).solve()
     show = lesson.players[0].show

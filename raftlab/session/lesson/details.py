@@ -70,7 +70,7 @@ def add_details(
     elif show.timeline.postings("LinkChanged"):
         show.add_detail(with_broken_links)
     steps_so_far = lesson.steps[: lesson.steps.index(step) + 1]
-    if any(it.kind == "sessions" for other in steps_so_far for it in other.tables):
+    if any(it.kind == "sessions" and (it.names or other is step) for other in steps_so_far for it in other.tables):
         show.add_detail(with_request_numbers)
     if any(it.kind == "keys" for other in lesson.steps for it in other.tables):
         show.add_detail(with_short_commands)
