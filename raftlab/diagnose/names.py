@@ -52,7 +52,7 @@ Mark = Literal[
     "restored_too", "rival", "second_win", "shut_out", "slow", "snapshot", "start_in_alarm", "start_with_old_data",
     "starts_alone", "still_logs", "still_slow", "timeout", "unblocked", "update", "vote_request", "voter_crash",
     "voter_signal", "wakes", "without_tls", "own_id", "costly", "empty_vote", "stuck", "arrival", "quiet_winner",
-    "their_leader", "restart",
+    "their_leader", "restart", "lost_leader",
     "slow_stop", "new_start", "disk_still_slow", "disarmed",
 ]  # fmt: skip
 """A mark gives a name to an event that belongs to a case or to a period."""

@@ -92,7 +92,7 @@ def with_short_rebuild(diagnosis: Diagnosis) -> Diagnosis:
         ),
         risk=tr(
             "Risk: a rebuild can lose confirmed writes. Read its steps before you delete or restore any data. "
-            "Don't use `--force-new-cluster`."
+            "Don't use `--force-new-cluster`: a node that you add afterwards can lack confirmed keys."
         ),
     )
 

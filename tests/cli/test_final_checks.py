@@ -25,7 +25,10 @@ def broken(*arguments: str, code: int = 1) -> list[dict[str, Any]]:
 
 
 def test_client_histories_are_checked_and_said() -> None:
-    assert "client histories: linearizable (24 operations). Each checked answer to a client was right in this run" in run(BUSY_CRASH).stdout
+    assert (
+        "client histories: linearizable (24 operations). Each checked answer to a client was right in this run"
+        in run(BUSY_CRASH).stdout
+    )
 
 
 def test_a_stale_answer_is_a_finding_at_its_event() -> None:

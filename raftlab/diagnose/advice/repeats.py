@@ -70,7 +70,7 @@ def _rest_of(action: Action, main: Finding) -> Action | None:
     """Return the part of an action that the main advice leaves open, or None."""
     if action.purpose == "find-error" and action.mentions <= {*main.nodes}:
         return None
-    if action.purpose == "ask-leader" and _is_in(main, action):
+    if action.purpose == "once" and _is_in(main, action):
         return None
     if action.purpose == "choose-cluster" and main.place_of("new-cluster") is not None:
         return None

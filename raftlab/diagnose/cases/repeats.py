@@ -7,7 +7,7 @@ from typing import Final
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import never_answered
-from raftlab.diagnose.history import ANY_NODE
+from raftlab.diagnose.history import ANY_NODE, is_majority
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.playbook import kinds, kinds_with
 from raftlab.diagnose.windows import JUST_BEFORE, REPORT_DELAY, SAME_TROUBLE, SLACK, START_TIME
@@ -137,6 +137,8 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
         case "broken-link", "one-way-network" if search := main.marks.get("vote_request"):
             is_same_search = search.node == case.node and search.start_us - SLACK <= case.start_us <= search.end_us
             return is_same_search and search.end_us <= main.end_us + REPORT_DELAY
+        case "slow-disks", "one-way-network" if case.has("lost_majority"):  # The old leader waits for these disks.
+            return case.is_during(main, REPORT_DELAY) and not is_majority({*case.voters} - {*main.nodes}, case.voters)
         case "late-answers", "many-elections" | "votes-refused":
             return case.is_during(main, REPORT_DELAY)
         case "late-answers", "clock-difference":  # etcd counts the network delay as a difference between the clocks.

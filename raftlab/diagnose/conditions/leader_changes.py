@@ -84,6 +84,9 @@ def add_lost_elections(case: Case) -> None:
         can_be_cut = has_healed or (history.is_etcd and has_led_for_a_while)  # etcd's files don't show a cut.
         had_contact = case.has("lease_refusal") or _has_just_reconnected(case, search)
         case.election.was_cut_off = bool(can_be_cut) and not had_contact and _terms_ahead(case) > 1
+    if new and new.term and sign.term and new.term < sign.term:  # This leader must step down for the same reason.
+        wins = history.all("new-leader", ANY_NODE, new.at_us, new.at_us + JUST_BEFORE)
+        new = next((it for it in wins if (it.term or 0) >= sign.term), new)
     if new:
         case.marks["new_leader"], case.end_us = new, new.at_us
         if len(history.files) >= case.majority:

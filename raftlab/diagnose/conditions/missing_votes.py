@@ -266,6 +266,19 @@ def add_leader_without_the_node(case: Case) -> None:
         case.marks["their_leader"], case.nodes = win, [case.node]
 
 
+def add_lost_leader_of_the_others(case: Case) -> None:
+    """Add a leader that the other nodes elect, if the node gets no answers from them until this leader goes down."""
+    history = case.history
+    win = None if case.is_back else history.last("new-leader", ANY_NODE, case.start_us - ELECTION_TIME, case.end_us)
+    if not win or win.node == case.node or history.clusters.differ(win, case.first):
+        return
+    down = history.first("down", win.node, win.at_us, case.end_us)
+    if not down or down.unseen or history.first("search", win.node, win.at_us + SLACK, down.at_us):
+        return
+    if len(history.all("election", case.node, win.at_us + ELECTION_TIME, down.at_us)) >= OFTEN:
+        case.marks["lost_leader"] = win
+
+
 def add_other_candidates(case: Case) -> None:
     """Add all nodes that begin to look for a leader during the case."""
     case.nodes = sorted({it.node for it in case.history.all("search", ANY_NODE, case.start_us, case.end_us)})

@@ -176,8 +176,8 @@ def _down_after_signal(history: ClusterHistory, signal: Sign) -> Sign | None:
 def _is_from_a_second_process(history: ClusterHistory, end: Sign, *, has_just_started: bool) -> bool:
     """Return whether the node only seems to end, because a second process writes to its file and can't start."""
     blocked = history.first("already-running", end.node, end.at_us, end.at_us + LOCK_WARNING)
-    if not blocked:
-        return False
+    if not blocked or history.first("started", end.node, end.at_us + 1, blocked.at_us):
+        return False  # A process that has loaded its data wasn't blocked.
     fails_at_once = blocked.at_us <= end.at_us + SLACK
     waits_for_the_lock = not (blocked.logged.fatal or end.logged.fatal)
     return waits_for_the_lock or (fails_at_once and not (has_just_started or _never_ran(history, end)))

@@ -1275,8 +1275,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       purpose: remove-new-voter
       command: "etcdctl member remove {new_id}"
       reason: You can add the new node again when it is ready to start.
-    - text: "{?!back}If there is still no leader and {new_voter} isn't running, start {new_voter} with `--initial-cluster-state=existing`. The cluster expects {new_voter} at `{new_address}`."
-      reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including {new_voter}. If {new_voter} has never run, you can choose its name. Without a majority, you can't remove {new_voter} or change its address. After the repair, remove each voter that you can't start again."
+    - text: "{?!back}If there is still no leader and {new_voter} isn't running, start it with `--initial-cluster-state=existing`. The cluster expects this new node at `{new_address}`."
+      reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including the new one. If the new node has never run, you can choose its name. Without a majority, you can't remove it or change its address. After the repair, remove each voter that you can't start again."
     - text: "{?!back}{?!new_address}If there is still no leader and {new_voter} isn't running, start {new_voter} with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
       reason: *all-urls
     - <<: *before-rebuild
@@ -1403,12 +1403,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   returning-node:
     - &pre-vote
       text: "{?!has_pre_vote}Turn on PreVote on all nodes. Each node needs a new flag in its settings, and then a restart."
+      purpose: once
       command: --pre-vote=true
       reason: This flag exists in etcd 3.4 and newer. With PreVote, a slow or cut-off node can't disturb a working leader.
       risk: >-
         Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running.
         Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election.
-    - text: "{?cause_unknown}{?!was_cut_off}Find out why {node} started elections."
+    - text: "{?cause_unknown}{?!was_cut_off}Check the network of {node}: at {failed.time}, {failed} couldn't reach it."
+    - text: "{?cause_unknown}{?!was_cut_off}{?!failed}Find out why {node} started elections."
       reason: &why-alone "Check the network between {node} and the other nodes. Also check whether {node}'s CPU or disk was too busy."
     - {text: "{?cause_unknown}{?was_cut_off}Find out why {node} lost contact.", reason: *why-alone}
     - {text: "{?!cause_unknown}{?has_pre_vote}Find out why {node} started elections.", reason: *why-alone}

@@ -136,7 +136,7 @@ advice:
       risk: &restarts "Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running. Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election."
   cut-off:
     - text: "{?quiet_winner}Ask {leader} whether it is still the leader. If it doesn't answer, check that no node is down or paused."
-      purpose: ask-leader
+      purpose: once
     - text: "{?has_recovered}Look for changes of the firewall or the network at {time} or shortly before."
     - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect, reason: "This command tests the connection to {node}. Run it on the other nodes. Then run it on {node}, with the address of each other node."}
     - text: "{?!has_recovered}Look for changes of the firewall or the network at {time} or shortly before."

@@ -1072,7 +1072,7 @@ majority-lost:
     - "{?runs_again}From about {time} on, nobody can write. {alone} restarted, but found no majority."
     - "From about {time} on, nobody can write."
   steps:
-    slow_stop: "{node} got a signal at {signal.time}, but stops only now. The cluster has no majority without {down_first}."
+    slow_stop: "{node} stops, because it got a signal at {signal.time}. The cluster has no majority without {down_first}."
     first: ["{?first.is_new_start}{node} tries to start. So it was probably not running before. The cluster has no majority without {down_first}.", "{?first.unseen}{node} stopped at this time or earlier. The cluster has no majority without {down_first}.", "{?first.is_signal}{node} gets a signal, and starts to shut down. The cluster has no majority without {down_first}.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. The cluster has no majority without {down_first}.", "{?first.is_crash}{node} crashes. The cluster has no majority without {down_first}.", "{first.observer} loses contact with {node}, which has probably stopped. The cluster has no majority without {down_first}.", "{node} stops. The cluster has no majority without {down_first}."]
     stop: ["{?stop.is_new_start}{stop} tries to start. So it was probably not running before.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop.observer} loses contact with {stop}, which has probably stopped.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
@@ -1582,10 +1582,11 @@ no-majority:
   sign: search
   each: sign
   when: [keeps_asking, find_too_few_answers, some_hear_nothing, is_after_the_first_start, is_more_than_a_restart]
-  add: [add_other_candidates, add_time_without_any_leader, add_voter_that_never_ran, add_silent_voter, add_leader_without_the_node]
+  add: [add_other_candidates, add_time_without_any_leader, add_voter_that_never_ran, add_silent_voter, add_leader_without_the_node, add_lost_leader_of_the_others]
   unless: [node, no-majority, majority-lost, all-ended, cut, pause, rare-heartbeats, no-shared-cipher, no-shared-version]
   headline:
     - "{node} was probably cut off from the majority. {their_leader} became the leader without {node}."
+    - "{node} was probably cut off from the majority, and {lost_leader} became the leader. Then {lost_leader} went down."
     - "{?lost_majority}Leader {node} lost its majority: {silent} didn't answer."
     - "{?lost_majority}{node} lost its majority and stepped down."
     - "Somebody added voter {new_voter}, but it didn't answer. Then leader {leader_down} went down. That left {reached} of {size} voters: too few for a majority."
@@ -1734,6 +1735,7 @@ overloaded:
   headline: "{node} sent heartbeats too late. Perhaps its CPU or its disk was overloaded."
   effect:
     - "{?only_small_delays}The files show late heartbeats from {first.time} to {end}. These delays were small. If clients got errors, also look for another cause."
+    - "{?!new_leader}The files show late heartbeats from {first.time} to {end}. If clients got errors for longer than these delays, also look for another cause."
     - "The files show late heartbeats from {first.time} to {end}."  # etcd logs each delay once for each follower, so a count would mislead.
   steps: &late-steps {worst: ["{node} sends a heartbeat {took} later than etcd allows.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
 heartbeat-late:

@@ -76,7 +76,7 @@ def _accept_error(facts: FileFacts, number: int, failure: re.Match[bytes], wrapp
         stamp += earlier["zone"]
     else:
         return NOT_RAFT
-    return facts.add(number, wrapping, stamp, "note", (f"warning: {text}",), is_coarse=True)
+    return facts.add(number, wrapping, stamp, "note", (f"warning: {text}",), is_coarse=True)  # not translated
 
 
 def _add_place_of_fault(facts: FileFacts, number: int, library: str) -> None:
