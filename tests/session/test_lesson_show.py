@@ -18,6 +18,7 @@ from raftlab.core.commands import (
     Read,
     Restart,
     SetDisk,
+    SetLink,
     SetTimer,
     TakeSnapshot,
     TransferLeadership,
@@ -1204,3 +1205,13 @@ def test_the_message_of_a_handover_crosses_no_broken_link(target: str, messages:
     show.do(TransferLeadership(target))
 
     assert len(show.players[0].show.act(0).flights) == messages
+
+
+def test_no_beat_plays_after_a_verdict_that_comes_between_two_beats() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("partial-partitions"), Progress(), "deaf-node"))
+    show.do(SetLink("n2", "n3", cut=True))
+    show.do(SetLink("n1", "n3", cut=True))
+
+    assert told(show)[-1] == "n1 becomes the leader of term 4."
+    assert show.play.passed
+    assert [(it.term, it.has_crown) for it in show.players[0].scene().after.rows] == [(5, False)] * 3

@@ -378,6 +378,8 @@ class LessonShow:
         playlist = self._playlist
         if playlist.is_ahead and playlist.now:
             self._catch_up()
+            if playlist.coming and self.play.verdict is None:
+                self._run_up_to_next_beat()
             if self.play.verdict is not None:  # Show the beats up to the verdict, and drop the later beats.
                 playlist.end_at(self.play.session.now_us)
         for cluster, it in enumerate(self.players):
@@ -414,6 +416,16 @@ class LessonShow:
         elif player.current_beat.position > lane.position:
             self.play.let_pass(1)  # The learner has set a timer for this very moment, and it hasn't run out yet.
 
+    def _run_up_to_next_beat(self) -> None:
+        """Run the clusters until just before the next beat. If the verdict comes first, this beat must not play."""
+        at_us, cluster, beat = self._playlist.coming[0]
+        # A beat about repeated elections also tells of the earlier ones, which can explain the verdict.
+        is_repetition = self.players[cluster].show.beats[beat].is_about("elect.again")
+        if (gap_us := at_us - 1 - self.play.session.now_us) > 0 and not is_repetition:
+            self.play.let_pass(gap_us)
+            if self.play.verdict is not None:
+                self._replace_outdated_pictures()
+
     def _end(self) -> None:
         """End the animation. If the try has no verdict yet, the clusters can run a little longer (see `_AFTER_US`)."""
         if self._playlist.is_ahead and self._playlist.now and self.play.verdict is None and not self.stops_early:
@@ -437,7 +449,7 @@ class LessonShow:
                 self.players[self.front] = still
 
     def _replace_outdated_pictures(self) -> None:
-        """Let the learner see the state that the next command will act on."""
+        """Let the learner see the state that the verdict describes, or that the next command will act on."""
         for number, lane in enumerate(self.play.session.lanes):
             if reason := why_outdated(self.play, self.players[number], lane.state()):
                 self.players[number] = self._still(lane, reason)
