@@ -66,7 +66,8 @@ def _html(opened: Opened, asked: range, scenario: Scenario | None) -> Iterable[s
         or f"{', '.join(timeline.header.nodes)}: {timeline.header.source}"
     )
     is_simulated = timeline.header.unit == "us"
-    return [page(show, title, notes, None if is_simulated else lambda at_us: shown_time(at_us, timeline.header.unit))]
+    when = None if is_simulated else lambda at_us: shown_time(at_us, timeline.header.unit)
+    return [page(show, title, notes, when, hides_later_beats=scenario is not None)]
 
 
 FORMATS: Final = {

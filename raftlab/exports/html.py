@@ -1,6 +1,6 @@
 """Export the steps (beats) of a run as one animated HTML page. The page works offline, and also on a phone.
 
-Without JavaScript or with a screen reader, the page is a list of all sentences. For a real cluster, each sentence names
+Without JavaScript or on paper, the page is a list of all sentences. For a real cluster, each sentence names
 the line of the log file that proves it.
 """
 
@@ -68,6 +68,7 @@ def page(
     when: Callable[[int], str] | None = None,
     report: str = "",
     opens_at_end: bool = False,
+    hides_later_beats: bool = False,
 ) -> str:
     """Return the HTML text of the whole page.
 
@@ -76,6 +77,7 @@ def page(
         when: This function formats a time of the timeline, which is in microseconds.
         report: This HTML appears before the picture.
         opens_at_end: If this is set, the page first shows the last beat.
+        hides_later_beats: If this is set, the list on the screen ends at the current beat, so it gives no answer away.
     """
     colours = _Colours()
     layouts = {name: _layout(show, colours, size) for name, size in _SIZES.items()}
@@ -92,6 +94,7 @@ def page(
         "STYLE": _style(),
         "NOTES": "".join(f'<p class="badge">{escape(note)}</p>' for note in notes if note),
         "REPORT": report and f'<section class="report">{report}</section>',
+        "LIST": "growing" if hides_later_beats else "whole",
         "BEATS": "\n".join(_item(show, number, clocks[number]) for number in range(len(show.beats))),
         # "</script>" inside a string would end the element that contains the data.
         "DATA": msgspec.json.encode(data).decode().replace("</", "<\\/").replace("<!--", "<\\u0021--"),

@@ -207,3 +207,13 @@ def test_a_clicker_fills_the_screen_and_makes_it_black(tab: Page, address: str) 
 
     assert tab.evaluate("document.getElementById('picture').clientWidth") < 1100
     assert tab.evaluate("location.hash") == "#beat=3"
+
+
+def test_the_page_of_a_scenario_lists_later_steps_only_on_paper(tab: Page, tmp_path: Path) -> None:
+    CliRunner().invoke(main, ["export", "figure-8", "-o", str(tmp_path / "story.html")])
+
+    tab.goto(f"{(tmp_path / 'story.html').as_uri()}#beat=3")
+    assert tab.locator("#beats li:visible").count() == 3
+
+    tab.emulate_media(media="print")
+    assert tab.locator("#beats li:visible").count() == len(show("figure-8").beats)
