@@ -271,7 +271,9 @@ class Acting:
             data_focus=not is_extra, placeholder=is_extra and label, autocapitalize="off", spellcheck="false",
             maxlength=_LONGEST_TEXT,
         )  # fmt: skip
-        return tag("div.row", field, button(verb, lambda: send(self._typed), main=True))
+        return tag(
+            "div.row", field, button(verb, lambda: send(self._typed), main=True, disabled=not self._typed.strip())
+        )
 
     def _cut(self, draft: Cut) -> Child:
         nodes = []

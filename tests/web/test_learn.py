@@ -684,3 +684,13 @@ def test_an_explanation_says_what_each_node_has_or_knows(name, step, words):
     learner.solve()
 
     assert words in learner.view.text
+
+
+def test_the_button_beside_a_field_is_off_while_the_field_is_empty():
+    learner = at("partition-recovery", "commit-it")
+    learner.press("p")
+
+    for text, is_on in (("", False), ("y=2", True), (" ", False)):
+        learner.use("type something else", "input", text)
+
+        assert ("Send" in [it.label for it in learner.usable()]) == is_on
