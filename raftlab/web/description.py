@@ -71,6 +71,9 @@ def missing_labels(shown: Picture, drawn: Collection[str]) -> Iterator[str]:
             nodes.setdefault(reason, []).append(name)
     for name in (it for it in shown.late_voters if f"{it} late vote" not in drawn):  # not translated
         nodes.setdefault(tr("yes (late)"), []).append(name)
+    for row in shown.rows:
+        if row.group and {f"{row.name} group", f"{row.name} group 0"}.isdisjoint(drawn):  # not translated
+            nodes.setdefault(row.group, []).append(row.name)
     for label, names in nodes.items():
         yield tr("{node}: {quotation}", node=listed(names), quotation=f"“{label}”")
     deleted: dict[tuple[str, ...], list[str]] = {}

@@ -19,6 +19,8 @@ def labels(reader):
         ("figure-8?step=20", "s2 and s3 deleted entry 2."),
         ("figure-7?step=14", "f deleted entries 4–11."),
         ("exactly-once?step=9", "Alice at n2: waits"),
+        ("joint-consensus?step=9", "n1, n2 and n3: “old voter”"),
+        ("joint-consensus?step=9", "n4, n5 and n6: “new voter”"),
         ("star-partition?step=4", "links that work: n1–n3, n2–n3, n3–n4, n3–n5"),
     ],
 )
@@ -27,8 +29,15 @@ def test_a_label_without_room_is_below_the_picture(address, words):
     assert labels(Reader(f"#/watch/{address}", width=1366)) == []
 
 
-def test_a_label_in_the_picture_is_not_repeated():
-    assert labels(Reader("#/watch/exactly-once?step=2", width=390, height=844)) == []
+@pytest.mark.parametrize("address", ["exactly-once?step=2", "joint-consensus?step=8"])
+def test_a_label_in_the_picture_is_not_repeated(address):
+    assert labels(Reader(f"#/watch/{address}", width=390, height=844)) == []
+
+
+def test_a_long_label_of_a_frame_gets_two_readable_lines():
+    shapes = Reader("#/watch/joint-consensus?step=9", width=390, height=844).now["draw The cluster still"]
+
+    assert [values[3] >= 32 for _, key, _, *values in shapes if key.startswith("frame 0 label")] == [True, True]
 
 
 def test_a_lesson_names_the_late_votes():

@@ -173,12 +173,13 @@ def _frames(layout: Layout) -> list[Shape]:
             continue
         top, height = min(ys) - layout.row_height / 2 - 4, max(ys) - min(ys) + layout.row_height + 8
         edges = (left, top, layout.places.width - 2 * left, height)
-        size = size_to_fit(label, 40, layout.places.follower_x - layout.places.margin - 80, bold=True)
-        found += [
-            Box(f"{key} fill", 0.08, *edges, 28, colour),
-            Box(key, 1, *edges, 28, "", colour, 5),
-            Text(f"{key} label", 1, layout.places.margin + 8, ys[0] + 14, label, size, colour, bold=True),
-        ]
+        x, room = layout.places.margin + 8, layout.places.follower_x - layout.places.margin - 80
+        lines = [label] if size_to_fit(label, 40, room, bold=True) >= 24 else two_lines(label)
+        size = min(size_to_fit(it, 40, room, bold=True) for it in lines)
+        found += [Box(f"{key} fill", 0.08, *edges, 28, colour), Box(key, 1, *edges, 28, "", colour, 5)]
+        for at, line in enumerate(lines):
+            y = ys[0] + 34 + 40 * at - 20 * len(lines)
+            found.append(Text(f"{key} label" + "+" * at, 1, x, y, line, size, colour, bold=True))
     right = layout.places.width - layout.places.margin - 8
     for name, y in layout.y.items():
         if sum(name in nodes for _, nodes in layout.picture.frames) == 2:
