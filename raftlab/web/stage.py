@@ -152,7 +152,7 @@ class Stage:
 
     def _fitted_layout(self, shown: Picture, *, is_narrow: bool, has_message: bool) -> tuple[Drawing, Area]:
         self.was_crowded |= is_crowded(shown)
-        is_still = self.is_still and not (shown.bars or shown.client)
+        is_still = self.is_still and not (shown.bars or shown.client or (shown.on_map and not is_narrow))
         needs_height = len(shown.rows) > 3 or not self._browser.is_phone
         is_tall = is_narrow and needs_height and (is_still or not self.was_crowded)
         sizes = {"is_narrow": is_narrow, "is_still": is_still, "is_tall": is_tall, "is_flat": self.is_wide}
@@ -166,6 +166,7 @@ class Stage:
             top = int(places.top) - 70
         has_label = shown.check or shown.deleted or shown.has_commit_indices
         below = 64 if has_label or not is_still or (is_narrow and drawing.painting(shown).has_pills) else 12
+        below += 8 if shown.on_map else 0
         return drawing, (left, top, places.width - 2 * left, places.bottom + below - top)
 
 
@@ -202,9 +203,10 @@ def _links(painting: Painting, shown: Picture, click: Callable[[str, str, bool],
     The other links are left out, because so many lines would hide the picture.
     """
     # A visible line would run through a vote, a deleted entry, or the words at the left of a follower.
+    # Beside the working links, it would look like one more of them.
     clients = {it.node for it in shown.clients}
     has_words = any(it.group or it.name in clients for it in shown.rows if it.role == "follower")
-    has_labels = shown.arrows() or shown.deleted or has_words
+    has_labels = shown.arrows() or shown.deleted or has_words or shown.working
     for start, stop in pairwise((0, *shown.cuts, len(shown.rows))):
         side = shown.rows[start:stop]
         for leader, row in product(side, side):

@@ -185,15 +185,16 @@ def test_a_map_replaces_a_bundle_of_working_links(sentence: str) -> None:
     assert not view.scene.slide.sheet.rows
 
 
-def test_the_working_links_stay_between_the_rows_if_the_map_has_no_room() -> None:
-    assert "link n3 n4" in shapes(slide("partial-partitions", "exam-repair", "n3 asks the others"))
+@pytest.mark.parametrize("sentence", ["Now even more", "n3 asks the others", "n3 becomes", "three broken links"])
+def test_the_map_also_replaces_the_partition_lines_and_fits_below_a_bar(sentence: str) -> None:
+    found = shapes(slide("partial-partitions", "exam-repair", sentence))
+
+    assert [it for it in found if it.startswith("network ")]
+    assert not [it for it in found if it.startswith(("link ", "cut ", "broken "))]
 
 
-def test_the_only_broken_link_inside_a_part_of_the_network_is_also_between_the_rows() -> None:
-    before, after = (slide("partial-partitions", "exam-repair", it) for it in ("Now even more", "n3 reaches n4"))
-
-    assert "broken n3 n4 cross" in shapes(before)
-    assert "broken n3 n4 cross" not in shapes(after)
+def test_the_votes_have_arrows_beside_the_map() -> None:
+    assert "arrow n5 n1 vote?" in shapes(slide("partial-partitions", "check-quorum", "n5 asks the others"))
 
 
 def test_frames_mark_the_nodes_that_two_majorities_share() -> None:

@@ -36,7 +36,6 @@ from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.measure import width_of
 from raftlab.scene.picture import PRE_ASK
 from raftlab.scene.places import WIDE, fitted
-from raftlab.scene.reach import sides
 from raftlab.scene.shapes import SOLID, Box, Circle, Text
 from raftlab.scene.story import status, tell
 from raftlab.scene.tables import Table, _round_trips
@@ -103,16 +102,15 @@ def test_the_line_of_a_broken_link_begins_at_the_leader() -> None:
 
 @pytest.mark.sample
 @pytest.mark.parametrize(("one", "other"), list(combinations(["n1", "n2", "n3", "n4", "n5"], 2)))
-def test_after_the_repair_of_a_link_partition_lines_separate_only_the_real_sides(one: str, other: str) -> None:
+def test_after_the_repair_of_a_link_the_map_has_this_link(one: str, other: str) -> None:
     show = at("partial-partitions", 10)
     show.do(SetLink(one, other, both=True, cut=False))
     show.finish()
     last = show.players[0].scene().after
     show.show_still()
 
-    real = {frozenset(it) for it in sides(show.play.session.state())}
-    for drawn in (last.sides(), show.players[0].scene().after.sides()):
-        assert {frozenset(name for name in drawn if drawn[name] == side) for side in drawn.values()} == real
+    for picture in (last, show.players[0].scene().after):
+        assert {tuple(sorted(it)) for it in picture.on_map} == {("n3", "n5"), ("n4", "n5"), (one, other)}
 
 
 def test_if_most_links_are_broken_the_picture_shows_the_working_links() -> None:
@@ -933,12 +931,9 @@ def test_one_refused_request_does_not_end_the_repair_of_a_log() -> None:
     assert play.passed
 
 
-@pytest.mark.parametrize(
-    ("step", "links"),
-    [(2, {"broken n1 n3", "broken n1 n3 cross", "link n1 n2", "link n2 n3"}), (10, {"link n3 n5", "link n4 n5"})],
-)
-def test_broken_links_are_drawn_without_a_single_leader_too(step: int, links: set[str]) -> None:
-    shapes = Drawing(DARK).nodes(at("partial-partitions", step).players[0].scene()).still
+def test_broken_links_are_drawn_without_a_single_leader_too() -> None:
+    shapes = Drawing(DARK).nodes(at("partial-partitions", 2).players[0].scene()).still
+    links = {"broken n1 n3", "broken n1 n3 cross", "link n1 n2", "link n2 n3"}
 
     assert {it.key for it in shapes if it.key.startswith(("broken ", "link "))} == links
 
@@ -1564,7 +1559,10 @@ def test_an_ignored_vote_request_gets_no_answer() -> None:
 
 
 def test_the_working_links_of_one_node_do_not_look_connected_to_each_other() -> None:
-    lines = CellDrawing(78, 13, DARK).draw(at("partial-partitions", 7).players[0].scene()).lines()
+    scene = at("partial-partitions", 7).players[0].scene()
+    without_map = replace(scene.after, on_map=())
+
+    lines = CellDrawing(78, 13, DARK).draw(replace(scene, before=without_map, after=without_map)).lines()
 
     assert any("╰─╰─╰─╰─" in it for it in lines)
 

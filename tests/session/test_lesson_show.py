@@ -831,7 +831,10 @@ def test_at_the_learners_turn_the_table_shows_the_state_that_the_next_command_wi
     assert show.tables()[0][1].text.split() == ["n1:", "2", "n2:", "2", "n3:", "2"]
 
 
-@pytest.mark.parametrize(("step", "sign", "count"), [("exam-star", "╭", 4), ("exam-repair", "╭", 2), ("calm", "×", 1)])
+@pytest.mark.parametrize(
+    ("step", "sign", "count"),
+    [("exam-star", "─n5", 4), ("exam-star", "╭", 0), ("exam-repair", "n3─n5  n4─n5", 1), ("calm", "×", 1)],
+)
 def test_the_terminal_draws_the_links_that_a_lesson_is_about(step: str, sign: str, count: int) -> None:
     show = LessonShow(LessonPlay(*open_lesson("partial-partitions"), Progress(), step))
 

@@ -18,10 +18,14 @@ def on_phone(name, step, *, is_solved=False):
     return {key: values for _, key, _, *values in learner.now["draw The cluster still"]}
 
 
-def test_a_link_from_the_leader_does_not_run_along_the_followers():
-    points, *_ = on_phone("partial-partitions", "check-quorum")["link n1 n5"]
+@pytest.mark.parametrize(("width", "has_map"), [(390, False), (1280, True)])
+def test_a_map_or_a_list_replaces_a_bundle_of_working_links(width, has_map):
+    learner = at("partial-partitions", "check-quorum", width=width, height=844)
+    keys = [key for _, key, *_ in learner.now["draw The cluster still"]]
 
-    assert points[-2] - points[0] > 100
+    assert not [it for it in keys if it.startswith("link ")]
+    assert any(it.startswith("network ") for it in keys) == has_map
+    assert ("links that work: n1–n5, n2–n5, n3–n5, n4–n5" in learner.view.text) != has_map
 
 
 def test_a_bar_above_the_rows_leaves_room_for_a_deleted_entry():

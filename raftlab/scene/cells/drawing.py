@@ -64,7 +64,7 @@ class CellDrawing:
             paint_labels_beside_nodes(painting)
             if paint_links(painting) and self.width >= LEAST_WIDTH:
                 paint_arrows(painting)
-        elif painting.picture.broken and not (is_sliding or scene.question or has_pair):
+        elif (painting.picture.broken or painting.picture.working) and not (is_sliding or scene.question or has_pair):
             paint_links(painting)  # One message covers only a part of a link.
         paint_flights(painting, [it for it in scene.flying if not (it.flight.stays and is_sliding)])
         if scene.question is not None and not is_sliding:

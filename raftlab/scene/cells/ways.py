@@ -6,12 +6,14 @@ from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.widths import cells
+from raftlab.language import tr
 from raftlab.scene.acts.director import Flight
 from raftlab.scene.cells.bars import ballot
 from raftlab.scene.cells.canvas import BOLD
 from raftlab.scene.cells.client import client_end
 from raftlab.scene.cells.entries import paint_snapshot
 from raftlab.scene.cells.palette import hue
+from raftlab.scene.cells.places import MARGIN
 from raftlab.scene.picture import ASK, NO, Arrow
 from raftlab.scene.short_names import short_name
 
@@ -160,6 +162,8 @@ def paint_links(painting: Painting) -> bool:
     Each link goes up or down in its own column.
     """
     picture, canvas, (first, last) = painting.picture, painting.canvas, painting.places.message_columns
+    if picture.working and picture.on_map and _paint_list_of_links(painting):
+        return True
     ends = {row.name: (last if row.role == "follower" else first, painting.y[row.name]) for row in picture.rows}
     in_front = next((it.name for it in picture.rows if it.role != "follower"), "")
     # A one-way cut normally has a short sign beside its follower. But the lines of other links would cover this sign.
@@ -210,6 +214,18 @@ def paint_links(painting: Painting) -> bool:
     for x, y in (ends[it] for it in picture.refused if picture.working and ends[it][0] == last):
         canvas.text(x + 1 - cells(NO), y, NO, painting.palette.ink, style=BOLD)  # There is no arrow for this answer.
     return has_room
+
+
+def _paint_list_of_links(painting: Painting) -> bool:
+    """List the links of the picture's map at the left, as far down as possible. Return whether there is room."""
+    canvas, places = painting.canvas, painting.places
+    title, links = tr("links that work"), "  ".join(f"{a}─{b}" for a, b in painting.picture.on_map)
+    for y in range(places.bottom, 3, -1):
+        if cells(links) < places.leader_x and all(canvas.is_free(0, y + it, places.leader_x) for it in (-1, 0)):
+            canvas.text(MARGIN, y - 1, title, painting.palette.muted)
+            canvas.text(MARGIN, y, links, painting.palette.ink, style=BOLD)
+            return True
+    return False
 
 
 def _paint_ways_back(painting: Painting, ways: Sequence[tuple[str, str]]) -> bool:

@@ -40,7 +40,10 @@ def _with_room_for_messages(act: Act) -> Act:
 
 
 def with_working_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Return the animation with its broken links. If few links work, draw the working links instead."""
+    """Return the animation with its broken links. If few links work, show the working links instead.
+
+    They go on a map, because people can't follow a bundle of curves. The map also replaces the partition lines.
+    """
 
     def linked(picture: Picture) -> Picture:
         cluster = timeline.state(picture.position)
@@ -49,21 +52,11 @@ def with_working_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
         if len(picture.rows) <= 3 or not 0 < len(working) < len(links) / 2:
             return picture
         one_way = tuple((a, b) for it in working for a, b in (it, it[::-1]) if cluster.is_cut(b, a))
-        return replace(_without_arrows(picture), working=working, broken=(), one_way=one_way)
+        if one_way or len(picture.rows) > MOST_ON_MAP:  # The map has no arrows.
+            return replace(_without_arrows(picture), working=working, one_way=one_way)
+        return replace(picture, working=working, on_map=working, cuts=())
 
-    return with_broken_links(act, beat, timeline).changed(linked)
-
-
-def with_map_of_links(picture: Picture) -> Picture:
-    """Return the picture with its working links on a map, because a hall can't follow a bundle of curves.
-
-    If only one broken link crosses no partition line, the rows show it. Otherwise its nodes would look connected.
-    """
-    if not picture.working or len(picture.rows) > MOST_ON_MAP or picture.one_way:  # The map has no arrows.
-        return picture
-    side = picture.sides()
-    broken = tuple((a, b) for a, b in combinations(side, 2) if side[a] == side[b] and (a, b) not in picture.working)
-    return replace(picture, on_map=picture.working, broken=broken if len(broken) == 1 else picture.broken)
+    return with_broken_links(act.changed(linked), beat, timeline)
 
 
 def _without_arrows(picture: Picture) -> Picture:
@@ -72,6 +65,8 @@ def _without_arrows(picture: Picture) -> Picture:
 
 def _with_links(picture: Picture, cluster: Cluster) -> Picture:
     """Return the picture with its broken links. If most links are broken both ways, show the working ones instead."""
+    if picture.working:
+        return picture
     is_cut, side = cluster.is_cut, picture.sides()
     links = [(a, b) for a, b in combinations([row.name for row in picture.rows], 2) if side[a] == side[b]]
     broken = [(a, b) for a, b in links if is_cut(a, b) or is_cut(b, a)]

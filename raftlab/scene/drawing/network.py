@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from raftlab.scene.drawing.layout import Layout
 
 _WIDTH, _HEIGHT = 448, 270
-_TOPS: Final = (734, 210, 472)
+_TOPS: Final = (736, 210, 472)
 """The map is at the lower left. If a bar or a client is there, it is at the upper left, or else in between."""
 
 

@@ -126,7 +126,8 @@ def _links(layout: Layout) -> list[Shape]:
     broken = {f"broken {a} {b}": link_points(layout, a, b) for a, b in links}  # not translated
     has_election = picture.arrows() or picture.refused or any(it.asked for it in picture.bars)
     working = picture.working or (() if has_election else picture.intact)
-    if picture.working and draw_network(layout):  # The map has the same links.
+    if picture.working and picture.on_map and (layout.places.bars_on_top or draw_network(layout)):
+        # The map has the same links. A phone lists them below the picture.
         working = ()
     return [
         *(it for key, points in broken.items() for it in _broken_link(layout, key, points)),

@@ -17,7 +17,6 @@ from raftlab.language import sentences, tr
 from raftlab.scene.acts.director import Act
 from raftlab.scene.acts.messages import HEARTBEAT
 from raftlab.scene.details.checks import with_check_answer
-from raftlab.scene.details.links import with_map_of_links
 from raftlab.scene.lecture.details import without_covered_groups
 from raftlab.scene.lecture.slides import Slide, has_needless_bars, with_fitting_bars, with_tables
 from raftlab.scene.measure import fits_one_line
@@ -307,7 +306,7 @@ def add_slide_details(lesson: Lesson, step: LessonStep, show: Show) -> None:
 
 def _with_slide_look(act: Act, beat: Beat) -> Act:
     """Return the act without pale nodes, because a hall has no legend. Remove the labels that an arrow would cross."""
-    act = act.changed(Picture.without_pale_nodes).changed(with_map_of_links)
+    act = act.changed(Picture.without_pale_nodes)
     return without_covered_groups(act) if beat.is_about("down.term") else act
 
 
