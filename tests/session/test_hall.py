@@ -15,9 +15,13 @@ from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
 from raftlab.scene.lecture.slides import with_fitting_bars
 from raftlab.scene.shapes import Box, Circle, Path, Shape
+from raftlab.session.lesson.play import LessonPlay
+from raftlab.session.lesson.show import LessonShow
 from raftlab.session.parts import lecture_parts, lesson_parts, scenario_part
 from raftlab.session.presenter import Presenter
 from raftlab.session.presenter.more import MoreActions
+from raftlab.tutor import Progress
+from raftlab.tutor.library import open_lesson
 from tests.session.test_lesson_slides import after_keys, question_of, step_of, step_show, texts, words_at, words_on
 
 
@@ -191,6 +195,16 @@ def test_the_map_also_replaces_the_partition_lines_and_fits_below_a_bar(sentence
 
     assert [it for it in found if it.startswith("network ")]
     assert not [it for it in found if it.startswith(("link ", "cut ", "broken "))]
+
+
+def test_a_link_that_works_in_one_direction_gets_an_arrow_and_no_map() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("partial-partitions"), Progress(), "exam-repair"))
+
+    show.do(SetLink("n3", "n4", cut=False))
+
+    keys = {it.key for it in Drawing(DARK).painting(show.players[0].show.act(0).end).shapes()}
+    assert {"link n3 n4", "head n3 n4"} <= keys
+    assert not [it for it in keys if it.startswith("network ")]
 
 
 def test_the_votes_have_arrows_beside_the_map() -> None:
