@@ -396,3 +396,9 @@ def test_a_hall_sees_that_the_lease_ends_first() -> None:
     lease, no_vote = (it for it in (found["field 2 1"], found["field 3 1"]) if isinstance(it, Box))
 
     assert no_vote.x + no_vote.width - lease.x - lease.width > 60
+
+
+def test_the_slides_show_the_step_down_that_ends_the_task_of_the_deaf_node() -> None:
+    assert "n1 sees term 5 in n3's message and steps down." in [
+        it.sheet.sentence for it in step_show("partial-partitions", "deaf-node").slides
+    ]
