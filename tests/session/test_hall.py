@@ -402,3 +402,9 @@ def test_the_slides_show_the_step_down_that_ends_the_task_of_the_deaf_node() -> 
     assert "n1 sees term 5 in n3's message and steps down." in [
         it.sheet.sentence for it in step_show("partial-partitions", "deaf-node").slides
     ]
+
+
+def test_the_question_about_match_indexes_leaves_the_room_to_its_bars() -> None:
+    asked = next(it for it in step_show("commit", "exam-match-indexes").slides if it.question)
+
+    assert len(" ".join(asked.text).split()) <= 20
