@@ -273,7 +273,7 @@ def test_a_command_has_the_id_of_a_node_that_has_no_name(tmp_path: Path) -> None
         ("0 a voters 10 11 12; 1 a leads 2", "no log lines from b or c", "b and c"),
         ("healthy; 5 b defragments; 5.1 b stops; 50 b starts 2", "with a signal", "defragmentation"),
         (f"healthy; {LATE.replace('200ms', '70ms')}", "another cause.*first: If clients get errors", "Also found"),
-        (f"healthy; {LATE.replace('200ms', '70ms')}; 205 a is-late 2s", "first: Check whether a", "another cause"),
+        (f"healthy; {LATE.replace('200ms', '70ms')}; 205 a is-late 2s", "first: Check whether a", "were small"),
         ("healthy; 9 b fails failed to save Raft hard state: input/output error", "write to its disk.*dmesg", "df -h"),
         ("healthy; 9 b fails read w: input/output error", "write or read", "write to its disk"),
         ("healthy; 9 b fails failed to commit tx: input/output error", "first: Look for disk errors", "df -h"),

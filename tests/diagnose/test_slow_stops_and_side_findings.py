@@ -27,9 +27,7 @@ def test_the_majority_is_lost_at_the_end_of_a_slow_shutdown(proof: str, tmp_path
     text = answer(tmp_path, f"healthy; 10 c stops; 20 b stops; 27 {proof}; {back}")
 
     assert "From about 02:00:27 on, nobody could write for at least 3 s." in text
-    assert (
-        "02:00:27  b got a signal at 02:00:20, but stops only now. The cluster has no majority without b and c" in text
-    )
+    assert "02:00:27  b stops, because it got a signal at 02:00:20. The cluster has no majority without b and c" in text
     assert "from 02:00:20" not in text
 
 
