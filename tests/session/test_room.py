@@ -1828,7 +1828,7 @@ def test_the_partition_of_2020_says_why_commands_fail() -> None:
 
     assert [outcomes.count(it) for it in ("ok", "nobody", "unknown")] == [15, 12, 3]
     assert max(it.commit_index for it in timeline.state(len(timeline) - 1).nodes.values()) == 17
-    assert "15 of 30 commands. 12 commands find no leader. For 3 more" in story[-2]
+    assert "15 of 30 commands. 12 commands fail because they find no leader. 3 more" in story[-2]
     assert "`x=21` is committed" in panel.note
     assert "elect a leader 4 more times" in story[-3]
 

@@ -80,7 +80,7 @@ def test_a_harmless_run_with_a_broken_rule_gets_a_verdict_at_its_end():
 def test_figure_8_shows_the_vote_rule_until_its_question_is_answered():
     reader, rule = (
         Reader("#/watch/figure-8?step=17"),
-        "compare s5's last entry with theirs. The entry with the higher term wins",
+        "compare s5's last entry with theirs. A higher term means a newer log",
     )
     assert rule in reader.view.text
 
@@ -195,11 +195,11 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
 
 def test_another_run_has_its_own_address_and_none_of_the_authors_sentences():
     reader = Reader("#/watch/figure-8?step=99")
-    assert "could have saved x=2" in reader.view.text
+    assert "could have committed x=2" in reader.view.text
     reader.use("Try other random timeouts")
     reader.use("seed", "enter", "3")
     reader.send({"key": "end"})
-    assert "could have saved x=2" not in reader.view.text
+    assert "could have committed x=2" not in reader.view.text
     reader.use("Break a rule")
     reader.use("Commit old entries only with a new one")
     assert reader.now["address"] == "#/watch/figure-8?seed=3&off=commit-old-term-by-counting"
