@@ -83,9 +83,9 @@ def command(directories: tuple[Path, ...], after: Path | None, now: Path | None,
         )
     for lines in printed:
         say(*lines)
-    if not writes:
-        notes.append(
-            tr("raftlab found no missing writes") if after or now else tr("raftlab found no writes in this WAL")
-        )
+    if not writes and (after or now):
+        notes.append(tr("in the entries that raftlab could read, it found no missing change of a key"))
+    elif not writes:
+        notes.append(tr("raftlab found no writes in this WAL"))
     for note in notes:
         say_note(note)

@@ -200,6 +200,8 @@ class Election(Struct):
     tries: int = 0  # The number of the node's elections. If too few voters answer, only the failed ones count.
     silent: list[str] = []  # These voters don't answer the node.
     silent_node: str = ""  # The advice tests the connection to this silent voter.
+    silent_down: list[str] = []  # These silent voters are down when the case begins.
+    silent_up: list[str] = []  # These are the other silent voters.
     reached: int = 0  # The number of voters that aren't silent, with the node itself.
     needed: int = 0  # The number of voters that a majority needs.
     leader: str = ""  # This node leads while the node asks for votes.

@@ -87,6 +87,7 @@ class Finding(Struct, frozen=True):
     def waits_for(self, main: Finding) -> bool:
         """Return whether the main finding's advice comes first. It doesn't if it sends the user to this finding."""
         is_urgent = any(node in self.nodes for it in main.do_first for node in it.repair_first)
+        is_urgent |= self.kind == "new-voter-missing" and main.place_of("drop-new-voter") is not None
         return self.do_first != main.do_first and not is_urgent
 
 

@@ -278,12 +278,12 @@ class ClusterHistory:
             return None
         return None if start.restored or self.first("forced-new-cluster", sign.node, start.at_us - SLACK) else start
 
-    def too_few_follow(self, search: Sign) -> bool:
-        """Return whether no leader can have a majority in the middle of a "search" period.
+    def too_few_follow(self, search: Sign, end_us: int = EVER) -> bool:
+        """Return whether no leader can have a majority in the middle of a "search" period, or of its part to `end_us`.
 
         This is so if too many voters are down or look for a leader.
         """
-        voters, at_us = self.voters(search.node, search.at_us), (search.at_us + search.end_us) // 2
+        voters, at_us = self.voters(search.node, search.at_us), (search.at_us + min(search.end_us, end_us)) // 2
         rest = [it for it in voters if not (self.period("down", it, at_us) or self.period("search", it, at_us))]
         return bool(voters) and not is_majority(rest, voters)
 

@@ -51,7 +51,7 @@ def test_a_text_names_the_data_directory_only_if_the_files_show_it(directory: st
         ("torn-35", "3b. If half or more of the voters can't start with their data, rebuild"),
         ("torn-35", "its Raft log on disk (the WAL), a record has an impossible length"),
         ("emptymajority-35", "7. If you haven't got a working cluster with your old keys, stop the nodes"),
-        ("torn-35", "2. The cluster has another problem: data is missing on n1. Look for the old"),
+        ("torn-35", "2. Data is missing on n1, too. Look for the old"),
         ("forcenew-35", "Start the other nodes with their old data. They can start, because only"),
     ],
 )

@@ -123,6 +123,6 @@ def test_the_main_rebuild_stays_visible_if_another_finding_needs_one_of_its_step
     main = replace(found, do_first=tuple(replace(it, is_last_resort=False) for it in found.do_first))
     other = replace(main, kind="restored", do_first=tuple(it for it in main.do_first if it.purpose == purpose))
 
-    main = _with_rebuild_as_last_resort(main, (main, other))
+    main = _with_rebuild_as_last_resort(main, (main, other), can_start=False)
 
     assert any(it.is_last_resort for it in main.do_first) == is_hidden

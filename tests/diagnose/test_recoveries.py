@@ -101,7 +101,7 @@ def test_a_new_voter_can_lose_data_only_if_it_has_run(tmp_path: Path, earlier: s
     errors = "10 c stops; 11 c fails wal: crc mismatch; 12 d fails cannot fetch cluster info; 14 a gives-up 2"
     write_logs(f"healthy; 5 abc lists d; 5 abc voters 10 11 12 13; {earlier}{errors}", tmp_path / "logs")
 
-    assert ("data is missing on d" in as_text(diagnosed(tmp_path / "logs"), 500)) == has_lost_data
+    assert ("Data is missing on d" in as_text(diagnosed(tmp_path / "logs"), 500)) == has_lost_data
 
 
 def test_a_lost_majority_comes_before_the_start_of_a_removed_node() -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from itertools import pairwise
 from typing import Any, Final
 
 from msgspec.structs import replace
@@ -63,17 +62,7 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
         values |= {key: [it for it in values.get(key) or () if it not in stale] for key in _ABSENT}
         # A node that asks for votes at the end of the files is running.
         values["silent"] = [it for it in values["silent"] if it not in known.ending.searching] or values["silent"]
-    return tuple(
-        sorted(_without_second_start(list(fitting(known, advice, values))), key=lambda it: not it.repair_first)
-    )
-
-
-def _without_second_start(actions: list[Action]) -> list[Action]:
-    """If one action starts some nodes, and the next one only checks that they run, keep the first with both risks."""
-    for place, (start, check) in enumerate(pairwise(actions)):
-        if (start.purpose, check.purpose) == ("start-if-down", "check-running") and check.mentions <= start.mentions:
-            return [*actions[:place], replace(start, risk=check.risk), *actions[place + 2 :]]
-    return actions
+    return tuple(sorted(fitting(known, advice, values), key=lambda it: not it.repair_first))
 
 
 def _is_left_out(known: Evidence, node: str) -> bool:

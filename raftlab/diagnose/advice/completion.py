@@ -18,11 +18,13 @@ from raftlab.diagnose.advice.membership import (
     without_second_repair,
 )
 from raftlab.diagnose.advice.starts import (
+    enough_to_start,
     with_flag_repairs,
     with_safe_stops,
     with_split_warning,
     with_start_after_the_end,
     with_starts_for_a_majority,
+    without_second_start,
 )
 from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.evidence import Evidence
@@ -78,8 +80,9 @@ def _in_safe_order(known: Evidence, finding: Finding, findings: tuple[Finding, .
     finding = with_forced_start_warning(known, finding)
     finding = with_other_voters_first(known, finding, findings)
     finding = with_safe_stops(known, finding, findings)
-    finding = with_split_warning(known, finding)
-    return _with_last_resort(known, _with_rebuild_as_last_resort(finding, findings), findings)
+    finding = with_split_warning(known, without_second_start(finding))
+    finding = _with_rebuild_as_last_resort(finding, findings, can_start=bool(enough_to_start(known, findings)))
+    return _with_last_resort(known, finding, findings)
 
 
 def _with_the_full_cluster(known: Evidence, finding: Finding) -> Finding:
@@ -101,13 +104,13 @@ def _with_the_full_cluster(known: Evidence, finding: Finding) -> Finding:
     return finding.with_action(0, filled(advice, {}))
 
 
-def _with_rebuild_as_last_resort(finding: Finding, findings: tuple[Finding, ...]) -> Finding:
+def _with_rebuild_as_last_resort(finding: Finding, findings: tuple[Finding, ...], *, can_start: bool) -> Finding:
     """If enough nodes still have good data, mark a finding's rebuild as the last resort.
 
     In the main finding, do this only if its advice starts a node, and no other finding needs a step of the rebuild.
     """
     first, last = finding.place_of("prepare-rebuild"), finding.place_of("restart-watchers")
-    waits = any(it.repair_first for it in finding.do_first)  # The repair of another node gives a majority.
+    waits = any(it.repair_first for it in finding.do_first) or can_start  # Other nodes can give a majority.
     if first is None or last is None or not (waits or finding.kind in kinds_with("spares-the-node")):
         return finding
     starts = waits or finding.place_of("start") is not None

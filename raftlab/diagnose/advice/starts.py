@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from itertools import pairwise
 from typing import Final
 
 from msgspec.structs import replace
@@ -51,7 +52,7 @@ def with_starts_for_a_majority(known: Evidence, findings: tuple[Finding, ...]) -
                 main = main.with_action(len(main.do_first), start)
             else:
                 main = main.with_action(0, replace(start, reason=NEEDS_A_MAJORITY))
-    elif not quick and (nodes := _enough_to_start(known, findings)):
+    elif not quick and (nodes := enough_to_start(known, findings)):
         main = _with_early_start(main, nodes)
     elif not quick and main.kind == "tls-rejected" and (nodes := known.down_without_trouble(findings)):
         main = main.with_action(0, _start_of(nodes))  # The nodes that trust each other can be a majority then.
@@ -71,7 +72,7 @@ def _quick_repair(known: Evidence, findings: tuple[Finding, ...]) -> Action | No
     return filled(Advice(_START_NOW, reason=reason, starts=("nodes",)), {"nodes": nodes, "troubled": sorted(troubled)})
 
 
-def _enough_to_start(known: Evidence, findings: tuple[Finding, ...]) -> list[str]:
+def enough_to_start(known: Evidence, findings: tuple[Finding, ...]) -> list[str]:
     """Return the nodes that only need a start, if they give a majority without the nodes that have trouble."""
     harmless = {*kinds_with("needs-only-a-start"), "no-majority", "new-voter-missing"}  # These kinds name no damage.
     troubled = {node for finding in findings if finding.kind not in harmless for node in finding.nodes}
@@ -140,6 +141,16 @@ def with_safe_stops(known: Evidence, finding: Finding, findings: tuple[Finding, 
         start = _start_of(nodes)
         actions[place:] = start, *_without_copies(actions[place:], start)
     return replace(finding, do_first=tuple(actions))
+
+
+def without_second_start(finding: Finding) -> Finding:
+    """If one action starts some nodes, and the next one only checks that they run, keep the first with both risks."""
+    actions = finding.do_first
+    for place, (start, check) in enumerate(pairwise(actions)):
+        if (start.purpose, check.purpose) == ("start-if-down", "check-running") and check.mentions <= start.mentions:
+            both = replace(start, risk=sentences(start.risk, check.risk))
+            return replace(finding, do_first=(*actions[:place], both, *actions[place + 2 :]))
+    return finding
 
 
 def with_split_warning(known: Evidence, finding: Finding) -> Finding:

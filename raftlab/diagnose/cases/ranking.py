@@ -171,6 +171,14 @@ def _is_a_short_silence(case: Case, other: Case) -> bool:
     return is_same_leader and is_short and case.end_us < other.start_us
 
 
+def _is_shorter_than_the_outage(case: Case, other: Case) -> bool:
+    """Return whether a returning node costs one election, but its absence has cost the majority for longer."""
+    is_longer = other.election.nobody_leads_us > case.election.leaderless_us
+    return (
+        case.kind == "returning-node" and case.node in other.election.silent and is_longer and other.is_during(case, 0)
+    )
+
+
 def _is_shorter_than_refusals(case: Case, other: Case) -> bool:
     """Return whether `case` is over, and nodes then refuse clients for a longer time, until the files end."""
     # A port scan or a probe can also be rejected all the time, but it causes no certificate error.
@@ -215,6 +223,7 @@ _REASONS_TO_WAIT: Final = (
     _is_over_while_a_node_hangs,
     _has_ended_with_a_new_database,
     _is_a_short_silence,
+    _is_shorter_than_the_outage,
     _is_shorter_than_refusals,
     _matters_less_than_a_blockade,
 )

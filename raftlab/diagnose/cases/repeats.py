@@ -136,9 +136,12 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
             return main.start_us - JUST_BEFORE <= case.start_us and case.end_us <= main.end_us
         case "broken-link", "one-way-network" if search := main.marks.get("vote_request"):
             is_same_search = search.node == case.node and search.start_us - SLACK <= case.start_us <= search.end_us
-            return is_same_search and search.end_us <= main.end_us + REPORT_DELAY
-        case "slow-disks", "one-way-network" if case.has("lost_majority"):  # The old leader waits for these disks.
-            return case.is_during(main, REPORT_DELAY) and not is_majority({*case.voters} - {*main.nodes}, case.voters)
+            return is_same_search and (search.end_us <= main.end_us + REPORT_DELAY or not main.is_back)
+        case "slow-disks", "one-way-network" if case.has("lost_majority") and case.is_back:
+            # The old leader waits for these disks. But if another node leads, the old leader should hear it.
+            winners = {it.node for it in case.history.all("new-leader", ANY_NODE, case.start_us, case.end_us)}
+            are_needed = not is_majority({*case.voters} - {*main.nodes}, case.voters)
+            return are_needed and winners == {case.node} and case.is_during(main, REPORT_DELAY)
         case "late-answers", "many-elections" | "votes-refused":
             return case.is_during(main, REPORT_DELAY)
         case "late-answers", "clock-difference":  # etcd counts the network delay as a difference between the clocks.

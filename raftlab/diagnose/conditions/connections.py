@@ -70,7 +70,7 @@ def _earlier_break(case: Case) -> Sign | None:
 def _is_near_a_start(case: Case, sign: Sign) -> bool:
     """Return whether this connection fails only because one of its two nodes has just started, or starts soon."""
     history, at_us = case.history, sign.at_us
-    if _waits_for_first_contact(history, sign) or _is_a_slow_first_check(case, sign) or _is_joining(case):
+    if _waits_for_first_contact(history, sign) or _is_a_slow_first_check(case, sign) or _is_joining(history, sign):
         return True
     if history.about("own-certificate", case.node, at_us, at_us + REPORT_DELAY):
         return True  # The node soon answers and refuses a certificate. That refusal is the real finding.
@@ -86,13 +86,10 @@ def _is_near_a_start(case: Case, sign: Sign) -> bool:
     return bool(just_started or history.first("started", sign.node, at_us - wait_us, at_us))
 
 
-def _is_joining(case: Case) -> bool:
-    """Return whether the node is new, and the errors end when it soon finds its first leader."""
-    start = case.history.first("started", case.node)
-    if not start or start.term:
-        return False
-    follows = case.history.first("follows", case.node, start.at_us, start.at_us + CLUSTER_START)
-    return follows is not None and case.last.at_us < follows.at_us + _OWN_CONNECTIONS
+def _is_joining(history: ClusterHistory, sign: Sign) -> bool:
+    """Return whether the other end of this connection is a new node that finds its first leader at about this time."""
+    start, follows = history.first("started", sign.peer), history.first("follows", sign.peer)
+    return bool(start and not start.term and follows and abs(sign.at_us - follows.at_us) < _OWN_CONNECTIONS)
 
 
 def _is_a_slow_first_check(case: Case, sign: Sign) -> bool:

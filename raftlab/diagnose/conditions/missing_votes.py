@@ -254,29 +254,27 @@ def add_return_after_restart(case: Case) -> None:
 
 
 def add_leader_without_the_node(case: Case) -> None:
-    """Add a leader that the other nodes elect during the case, if the node still gets no answers after that."""
-    history = case.history
-    win = None if case.is_back else history.last("new-leader", ANY_NODE, case.start_us, case.end_us)
-    if not win or win.node == case.node or history.clusters.differ(win, case.first):
+    """Add a leader that the other nodes elect without the node, if the node still gets no answers after that.
+
+    The mark is "lost_leader" if this leader goes down later, and otherwise "their_leader".
+    """
+    history, node = case.history, case.node
+    win = None if case.is_back else history.last("new-leader", ANY_NODE, case.start_us - SLACK, case.end_us)
+    if not win or win.node == node or history.clusters.differ(win, case.first):
         return
-    has_lost = any(history.first(it, win.node, win.at_us + SLACK) for it in ("search", "down"))
+    down = history.first("down", win.node, win.at_us + SLACK)
     followers = {it.node for it in history.all("follows", ANY_NODE, win.at_us - SLACK) if it.peer == win.node}
-    has_lost |= any(history.first("search", it, win.at_us + SLACK) for it in followers)
-    if not has_lost and len(history.all("election", case.node, win.at_us + ELECTION_TIME, case.end_us)) >= OFTEN:
-        case.marks["their_leader"], case.nodes = win, [case.node]
-
-
-def add_lost_leader_of_the_others(case: Case) -> None:
-    """Add a leader that the other nodes elect, if the node gets no answers from them until this leader goes down."""
-    history = case.history
-    win = None if case.is_back else history.last("new-leader", ANY_NODE, case.start_us - ELECTION_TIME, case.end_us)
-    if not win or win.node == case.node or history.clusters.differ(win, case.first):
+    until_us = down.at_us if down else EVER
+    has_lost = any(history.first("search", it, win.at_us + SLACK, until_us) for it in {win.node, *followers})
+    tries = history.all("election", node, win.at_us + ELECTION_TIME, min(until_us, case.end_us))
+    if has_lost or len(tries) < OFTEN:
         return
-    down = history.first("down", win.node, win.at_us, case.end_us)
-    if not down or down.unseen or history.first("search", win.node, win.at_us + SLACK, down.at_us):
-        return
-    if len(history.all("election", case.node, win.at_us + ELECTION_TIME, down.at_us)) >= OFTEN:
-        case.marks["lost_leader"] = win
+    has_helped = node in followers or history.first("voted", node, win.at_us - SLACK, win.at_us + SLACK)
+    if not down and win.at_us >= case.start_us:  # For an earlier win, the kind "cut-off" has the right checks.
+        case.marks["their_leader"], case.nodes = win, [node]
+    elif down and not (down.unseen or has_helped):
+        searches = history.all("search", ANY_NODE, case.start_us, down.at_us - ELECTION_TIME)
+        case.marks["lost_leader"], case.others = win, sorted({it.node for it in searches if not it.is_back})
 
 
 def add_other_candidates(case: Case) -> None:
@@ -305,6 +303,8 @@ def add_silent_voter(case: Case) -> None:
     # If a silent voter asks for votes itself, it is running. So its connection is the best one to test.
     asking = [it for it in case.election.silent if history.period("search", it, case.end_us, ELECTION_TIME)]
     not_down = [it for it in case.election.silent if not history.period("down", it, case.start_us)]
+    case.election.silent_up = not_down
+    case.election.silent_down = [it for it in case.election.silent if it not in not_down]
     to_test = case.membership.silent_old_voters or asking or not_down or case.election.silent
     case.election.silent_node = next(iter(to_test), "")
     running = (it for it in case.election.silent if not history.period("down", it, history.end_us))

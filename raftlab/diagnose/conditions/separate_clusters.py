@@ -148,8 +148,17 @@ def add_nodes_forced_out(case: Case) -> None:
 
 
 def _stops_at_once(case: Case) -> list[Sign]:
-    """Return the events in which a node stops right after the forced start, because it hears that it was removed."""
-    return case.history.all("removed-still-running", ANY_NODE, case.start_us, case.end_us + START_TIME)
+    """Return the events in which a node stops when it first meets the forced node, and hears that it was removed.
+
+    After a partition, they meet later. Then we need the stops of all old voters, because a real removal spares some.
+    """
+    history = case.history
+    stops = history.all("removed-still-running", ANY_NODE, case.start_us)
+    at_once = [it for it in stops if it.at_us <= case.end_us + START_TIME]
+    together = [it for it in stops if it.at_us <= stops[0].at_us + START_TIME]
+    old = set(history.voters(case.node, case.start_us - 1)) - {case.node}
+    has_restart = together and history.first("started", together[0].node, case.start_us, together[0].at_us)
+    return at_once or (together if len(old) > 1 and {it.node for it in together} == old and not has_restart else [])
 
 
 def _stops_after_a_restart(case: Case) -> list[Sign]:

@@ -181,7 +181,7 @@ def add_reasons_of_the_stops(case: Case) -> None:
     case.stops.commanded = sorted({it.node for it in stops if it.position in history.commanded})
     others = [it for it in stops if it.position not in history.commanded]
     case.stops.signalled = sorted({it.node for it in others if it.is_signal})
-    silent = {it.node for it in others if it.how in ("sudden", "unknown")}
+    silent = {it.node for it in others if it.how in ("sudden", "unknown") and not _fails_to_join(history, it)}
     case.stops.ended_without_reason = sorted(silent.difference(case.stops.ended_with_error))
     away = {it.node for it in stops if not it.is_back}.difference(history.gone())
     case.stops.blocked = sorted(it for it in away if history.waits_for_a_lock(it, history.end_us))
@@ -190,6 +190,15 @@ def add_reasons_of_the_stops(case: Case) -> None:
     case.stops.to_restart = sorted(away.difference(case.stops.blocked, case.stops.starting, never_joined))
     if (back := case.marks.get("back")) and history.waits_for_a_lock(back.node, back.at_us):
         case.mark("unblocked", back)
+
+
+def _fails_to_join(history: ClusterHistory, down: Sign) -> bool:
+    """Return whether only a failed start shows this stop, and the node has never answered before."""
+    has_failed = any(it.logged.fatal for it in history.all("line", down.node, down.at_us, down.at_us + SLACK))
+    has_run = history.first("started", down.node, end_us=down.at_us) or history.about(
+        "connected", down.node, end_us=down.at_us
+    )
+    return down.unseen and has_failed and not has_run
 
 
 def _last_fatal_error(history: ClusterHistory, node: str) -> Sign | None:

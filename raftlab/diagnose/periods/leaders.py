@@ -183,7 +183,7 @@ def _silences(history: ClusterHistory, pauses: list[Period], lead: Period) -> It
         if search.at_us < to_us or is_paused or not search.tries:
             continue
         line = history.first("line", lead.node, search.at_us)
-        is_alone = search.tries >= OFTEN and history.too_few_follow(search)
+        is_alone = search.tries >= OFTEN and history.too_few_follow(search, lead.to_us)
         back = search.marks.get("back")
         if line:  # The leader logs again, but only at the end of the elections.
             is_silent = is_alone and line.at_us > search.end_us - SLACK

@@ -77,7 +77,7 @@ Purpose = Literal[
     "choose-cluster",  # The action stops one of two clusters. A rebuild makes this unnecessary.
     "find-error",  # The action only asks what stops or blocks the nodes that it names.
     "equal-limits",  # The action gives the nodes in `stops` the same size limit as the other nodes.
-    "drop-new-voter",  # The rebuild from the finding about a missing new voter replaces this action.
+    "drop-new-voter",  # The action points to the rebuild of another finding. If possible, that rebuild replaces it.
     "add-node",  # The command adds a node to the cluster.
     "remove-new-voter",  # The command removes an added voter that has never answered.
     "prepare-rebuild",  # The action says when to rebuild the cluster. The actions of "rebuild" follow it.

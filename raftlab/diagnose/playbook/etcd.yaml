@@ -515,7 +515,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?start.restored}If you still have {node}'s data directory from just before the restore, and it isn't damaged, start {node} with it. If {node} then works, skip the next steps."
     - text: "{?!start.restored}{?!voted_empty}{?!directory_flag}Check {node}'s `--data-dir`, and whether its disk is mounted. If you find its newest data, start {node} with this data, and skip the next steps."
     - &repair
-      - text: "{?cannot_commit}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount, and start {misplaced}."
+      - text: "{?cannot_commit}Data is missing on {misplaced}, too. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount, and start {misplaced}."
         starts: [misplaced]
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
         risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
@@ -524,6 +524,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         risk: *empty-vote
       - text: &start-others "{?cannot_commit}The cluster needs a majority. If {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
         starts: [to_start]
+        purpose: start-if-down
         reason: &needs-majority "Without a majority, you can't remove or add a node. A node has good data if nobody has changed its data directory, and etcd reports no damaged file."
       - text: "{?cannot_commit}{?voters_unknown}The cluster needs a majority. Start each node that is down and has good data."
         starts: [voters]
@@ -1188,13 +1189,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!is_new}If {node} has run before and nobody has removed it, its data is missing. Look for this data first. If you find it, correct `--data-dir` or the mount, and start {node}."
       risk: *empty-vote
       reason: "etcd logs this error only if it finds no WAL. If the data is lost, wait for a majority. Then remove {node}, and add it again."
+    - text: "{?cannot_commit}{?is_second_voter}If {first_voter} is still down, start it with its old data."
+      starts: [first_voter]
     - text: "{?cannot_commit}{?is_own_url}If {node} can use {stored_url}, start it with this address."
       reason: "Put the address into `--initial-cluster`, `--initial-advertise-peer-urls` and `--listen-peer-urls`."
     - text: "{?cannot_commit}{?!is_own_url}Check whether {node} or another node really uses {stored_url}. If so, write `NAME={stored_url}` in {node}'s `--initial-cluster`. NAME is the node with this address. Then start {node}."
       reason: "If this is {node}'s own address, also put it into `--initial-advertise-peer-urls` and `--listen-peer-urls`."
     - text: "{?cannot_commit}{?!is_second_voter}If {stored_url} has a typing mistake, first start each other voter that is down. With a majority, `etcdctl member update` can correct the address. Rebuild the cluster only if you can't get a majority."
     - text: "{?cannot_commit}{?is_second_voter}If {node} still can't start, check that its `--initial-cluster` has the name and the peer URL of both nodes."
-    - text: "{?cannot_commit}{?is_second_voter}If no node can ever use {stored_url}, for example because of a typing mistake, rebuild the cluster without {node} (see `raftlab guide real-etcd`)."
+    - text: "{?cannot_commit}{?is_second_voter}If no node can ever use {stored_url}, for example because of a typing mistake, rebuild the cluster without {node}. Follow the advice under “Also found” for that."
       purpose: drop-new-voter
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
     - text: "{?enough}If {stored_url} is a mistake, find its line in the list of the nodes, and correct the address. Then start {node}."
@@ -1275,8 +1278,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       purpose: remove-new-voter
       command: "etcdctl member remove {new_id}"
       reason: You can add the new node again when it is ready to start.
-    - text: "{?!back}If there is still no leader and {new_voter} isn't running, start it with `--initial-cluster-state=existing`. The cluster expects this new node at `{new_address}`."
-      reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including the new one. If the new node has never run, you can choose its name. Without a majority, you can't remove it or change its address. After the repair, remove each voter that you can't start again."
+    - text: "{?!back}If there is still no leader and {new_voter} isn't running, start it with `--initial-cluster-state=existing`. The cluster expects it at `{new_address}`."
+      reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including {new_voter}. If this node has never run, you can choose its name. Without a majority, you can't remove it or change its address. After the repair, remove each voter that you can't start again."
     - text: "{?!back}{?!new_address}If there is still no leader and {new_voter} isn't running, start {new_voter} with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
       reason: *all-urls
     - <<: *before-rebuild
@@ -1409,9 +1412,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: >-
         Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running.
         Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election.
-    - text: "{?cause_unknown}{?!was_cut_off}Check the network of {node}: at {failed.time}, {failed} couldn't reach it."
-    - text: "{?cause_unknown}{?!was_cut_off}{?!failed}Find out why {node} started elections."
+    - text: "{?cause_unknown}{?!was_cut_off}Find out why {node} started elections. At {failed.time}, {failed} couldn't reach it."
       reason: &why-alone "Check the network between {node} and the other nodes. Also check whether {node}'s CPU or disk was too busy."
+    - {text: "{?cause_unknown}{?!was_cut_off}{?!failed}Find out why {node} started elections.", reason: *why-alone}
     - {text: "{?cause_unknown}{?was_cut_off}Find out why {node} lost contact.", reason: *why-alone}
     - {text: "{?!cause_unknown}{?has_pre_vote}Find out why {node} started elections.", reason: *why-alone}
   log-behind:

@@ -45,7 +45,7 @@ advice:
       reason: "The list of voters contains each voter's address. To change an address, remove the voter and add it again."
       risk: "Risk: this works only if the other voters are a majority."
   # After a reboot, `journalctl -k` shows only the new boot. `-t kernel` also shows the older ones.
-  all-ended: [{text: "Look for one cause that affects all machines: a power failure, a shared host, or a script.", command: last -x reboot; journalctl -t kernel}]
+  all-ended: [&one-cause {text: "Look for one cause that affects all machines: a power failure, a shared host, or a script.", command: last -x reboot; journalctl -t kernel}]
   needed-voter-removed:
     - text: "{?!back}Start {down} with <down:its|their> old data."
       starts: [down]
@@ -81,7 +81,8 @@ advice:
       starts: [to_restart]
       risk: &keep-disks "If a node can't start, keep its disk: it can have confirmed writes that the running nodes lack."
       reason: When a majority is running, the cluster works again without your help. If a node has lost its data, keep the data of all other nodes. It can be newer than your backup.
-    - {<<: *why-ended, text: "{?!back}Find out why {ended_without_reason} stopped."}
+    - {<<: *why-ended, text: "{?!back}{?!all_ended}Find out why {ended_without_reason} stopped."}
+    - {<<: *one-cause, text: "{?!back}{?all_ended}Look for one cause that affects all machines: a power failure, a shared host, or a script."}
     - text: "{?!back}{?!learners}When the cluster works again, add a new node in place of {removed}."
     - text: "If {still_learners} should vote, promote <still_learners:it|them> when the cluster has a leader again."
   leaders-lost:
@@ -149,6 +150,7 @@ advice:
     - &test-link
       text: "{?!has_recovered}Test the connection between {nodes}, in both directions."
       command: *connect
+      risk: "{?!has_pre_vote}{?!has_recovered}Risk: {vote_request} has started elections. When the connection works again, its higher term can cause one more election."
       reason: "This command tests the connection to {node}. Run it on {first}. Then run it on {node}, with the address of {first}."
     - {<<: *test-link, text: "{?has_recovered}If the trouble goes on or returns, test the connection between {nodes}, in both directions."}
   mute-leader: [*network]
@@ -157,8 +159,9 @@ advice:
     - text: "{?!added}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
       purpose: start-if-down
       starts: [also_down]
-    - text: "{?has_recovered}{?!added}Find out why {silent} didn't answer at {time}. Read <silent:its|their> log <silent:file|files>."
+    - text: "{?has_recovered}{?!added}Find out why {silent_up} didn't answer at {time}. Read <silent_up:its|their> log <silent_up:file|files>."
       reason: &leader-again "At {back.time}, the cluster had a leader again."
+    - {text: "{?has_recovered}{?!added}{?!silent_up}Find out why {silent} <silent:was|were> down at {time}. Read <silent:its|their> log <silent:file|files>.", reason: *leader-again}
     - {text: "{?has_recovered}{?!added}{?!silent}Find out why {node} found no majority at {time}. Read the log files of the other nodes.", reason: *leader-again}
     - {<<: *hangs, text: "{?!has_recovered}{?!added}{?!their_leader}Check that {silent} <silent:is|are> running and not paused. If a node has stopped, start it with its old data.", purpose: check-running, risk: *keep-disks}
     - {text: "{?!has_recovered}{?!added}{?!silent}{?!their_leader}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader.", risk: *keep-disks}
@@ -166,10 +169,11 @@ advice:
     - text: "If {new_voter} has never run, start it with `--initial-cluster-state=existing`."
       reason: "Somebody added node {new_voter} at {added.time}. The files show no successful connection to this node. If its address is wrong, correct the address or remove {new_voter}. Both changes need a majority."
     - &test-silent
-      text: "{?!back}{?!their_leader}{silent_node} didn't answer. If it is running and not paused, test the connection from {node} to {silent_node}."
+      text: "{?!back}{?!their_leader}{?!lost_leader}{silent_node} didn't answer. If it is running and not paused, test the connection from {node} to {silent_node}."
       command: *connect
       reason: "Run this command on the machine of {node}. Then test the other direction, and the connections to the other nodes."
     - {<<: *test-silent, text: "{?back}{?!leader_down}If {silent_node} was running and not paused at that time, test the connection from {node} to {silent_node}."}
+    - {<<: *test-silent, text: "{?lost_leader}Test the connections from {others} to the other nodes. Begin with the one from {node} to {silent_node}."}
     - {<<: *test-silent, text: "{?their_leader}Test the connection from {node} to {silent_node}. Also look for changes of the firewall or the network at {time} or shortly before."}
     - {<<: *network, text: "{?!silent_node}Test the connections between {node} and the other nodes, in both directions."}
   unreachable: &unreachable

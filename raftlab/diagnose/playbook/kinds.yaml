@@ -1582,18 +1582,19 @@ no-majority:
   sign: search
   each: sign
   when: [keeps_asking, find_too_few_answers, some_hear_nothing, is_after_the_first_start, is_more_than_a_restart]
-  add: [add_other_candidates, add_time_without_any_leader, add_voter_that_never_ran, add_silent_voter, add_leader_without_the_node, add_lost_leader_of_the_others]
+  add: [add_other_candidates, add_time_without_any_leader, add_voter_that_never_ran, add_silent_voter, add_leader_without_the_node]
   unless: [node, no-majority, majority-lost, all-ended, cut, pause, rare-heartbeats, no-shared-cipher, no-shared-version]
   headline:
     - "{node} was probably cut off from the majority. {their_leader} became the leader without {node}."
-    - "{node} was probably cut off from the majority, and {lost_leader} became the leader. Then {lost_leader} went down."
+    - "{others} <others:was|were> probably cut off from the majority, and {lost_leader} became the leader. Then {lost_leader} went down."
+    - "{?lost_majority}Leader {node} lost its majority: {silent_down} <silent_down:was|were> down, and {silent_up} didn't answer."
     - "{?lost_majority}Leader {node} lost its majority: {silent} didn't answer."
     - "{?lost_majority}{node} lost its majority and stepped down."
     - "Somebody added voter {new_voter}, but it didn't answer. Then leader {leader_down} went down. That left {reached} of {size} voters: too few for a majority."
     - "{node} could not reach a majority: {silent} didn't answer."
     - "{node} could not reach a majority."
   effect: *no-leader
-  steps: {their_leader: "{their_leader} leads term {their_leader.term}.", lost_majority: *gives-up, leader_down: ["{?leader_down.is_crash}{?leader_down.seen}{leader_down.observer} loses contact with {leader_down}. Probably {leader_down}'s process has crashed or was killed.", "{leader_down} goes down."], first_try: *asks, failed: *connection-fails, late: "{node} gets no answer from {late_nodes}.", back: *follows, new_leader: *leads, last_try: *asks-again}
+  steps: {their_leader: "{their_leader} leads term {their_leader.term}.", lost_leader: "{?!new_leader}{lost_leader} leads term {lost_leader.term}.", lost_majority: *gives-up, leader_down: ["{?leader_down.is_crash}{?leader_down.seen}{leader_down.observer} loses contact with {leader_down}. Probably {leader_down}'s process has crashed or was killed.", "{leader_down} goes down."], first_try: *asks, failed: *connection-fails, late: "{node} gets no answer from {late_nodes}.", back: *follows, new_leader: *leads, last_try: *asks-again}
 log-behind:
   traits: [failed-elections]
   sign: refused-log

@@ -83,6 +83,13 @@ class RepairFacts:
         return self._case.stops.still_down
 
     @property
+    def all_ended(self) -> bool:
+        """All voters can have ended at the same time, and several of them show no reason."""
+        stops = self._case.stops
+        are_all = {*stops.down_first} >= {*self._case.voters} and self._case.first.unseen
+        return are_all and len(stops.ended_without_reason) > 1 and not (stops.signalled or stops.commanded)
+
+    @property
     def still_learners(self) -> list[str]:
         """The learners at the loss of the majority that aren't voters at the end of the files."""
         return [it for it in self._case.stops.learners if it not in self._known.voters]
@@ -266,6 +273,11 @@ class RepairFacts:
         """Somebody has added the node to a cluster with one voter, and that voter still waits for it."""
         outages = (it for it in self._known.outcomes if it.kind == "new-voter-missing" and not it.is_back)
         return len(self._voters) == 2 and any({it.node, self._case.node} == {*self._voters} for it in outages)
+
+    @property
+    def first_voter(self) -> list[str]:
+        """If the node `is_second_voter`, this list has the other voter, but only if that voter is down."""
+        return [it for it in self._voters if it != self._case.node and it in self._known.ending.down]
 
     @property
     def is_own_url(self) -> bool:
