@@ -205,9 +205,11 @@ def _close_elections(starts: Iterable[e.BecameCandidate], nodes: int) -> int:
         terms.setdefault(start.term, []).append(start.at_us)
     majority = _rivals(nodes)
     are_close = []
-    for earlier, times in pairwise(terms.values()):
+    pairs = list(pairwise(terms.values()))
+    # The first term has no earlier term, so the time until the second term replaces the time since the last term.
+    for other, times in [*(it[::-1] for it in pairs[:1]), *pairs]:
         gaps_us = (last - first for first, last in zip(times, times[majority - 1 :], strict=False))
-        are_close.append(any(it < _ALMOST_TOGETHER * (times[0] - earlier[0]) for it in gaps_us))
+        are_close.append(any(it < _ALMOST_TOGETHER * abs(times[0] - other[0]) for it in gaps_us))
     return max((len(list(row)) for is_close, row in groupby(are_close) if is_close), default=0)
 
 

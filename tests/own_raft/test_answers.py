@@ -1711,7 +1711,9 @@ def test_a_failed_test_gets_advice_if_followers_commit_only_with_new_entries(pat
     assert "leaderCommit" not in other
 
 
-@pytest.mark.parametrize(("terms", "gap_ms", "has_advice"), [(10, 1, True), (12, 80, False), (9, 1, False)])
+@pytest.mark.parametrize(
+    ("terms", "gap_ms", "has_advice"), [(10, 1, True), (12, 80, False), (9, 1, True), (8, 1, False)]
+)
 def test_many_close_elections_before_the_first_winner_point_to_the_timeouts(path, terms, gap_ms, has_advice):
     term = "a term={0} role=candidate vote=a ms=300; b term={0} role=candidate vote=b ms={1}"
     elections = ";".join(term.format(it + 1, gap_ms) for it in range(terms))
