@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from itertools import dropwhile, groupby, pairwise
+from math import ceil
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
@@ -25,26 +27,65 @@ _IN_A_ROW: Final = 8
 """With random timeouts, candidates can start together in a few terms in a row, but hardly in this many."""
 _MANY_REFUSALS: Final = 4
 """A node can learn a term from an answer, and miss the RequestVote. But this hardly happens in so many terms."""
+_MANY_WITHOUT_VOTES: Final = 4
+_MANY_STARTS, _SHORTEST_TIMEOUT_US = 50, 20_000
+"""If a node starts so many elections, and each one lasts less than this time on average, its timer is suspicious."""
 _ROLE_CHANGES: Final = (e.BecameFollower, e.BecamePreCandidate, e.BecameCandidate, e.BecameLeader, e.NodeCrashed)
 
 
 def why_no_leader(
     events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool, place: Callable[[e.Event], str]
 ) -> list[str]:
-    """Return advice for a run without any leader: first the likely cause, then a list of the usual causes."""
+    """Return advice for a run without any leader: a paragraph, and then the items of a list, if there is one."""
     if advice := refused_votes(events, logs, first=1, place=place):
         return [advice]
+    random_timeout = tr("Each node must choose a new random timeout for each election.")
+    equal_log = tr("A voter must accept an equal log as up to date: compare the last indexes with `>=`, not `>`.")
     items = [
         tr("A node must reset its vote when it sees a higher term."),
         tr("A candidate must count its own vote."),
         tr("When a candidate's timer runs out, it must start an election in a new term."),
-        tr("A voter must accept an equal log as up to date: compare the last indexes with `>=`, not `>`."),
+        equal_log,
     ]
-    starts = (it for it in events if type(it) is e.BecameCandidate)
+    starts = [it for it in events if type(it) is e.BecameCandidate]
     if has_clock and (advice := equal_timeouts(starts, len(logs))):
         return [sentences(advice, tr("If your timeouts are already random, check these things:")), *items]
-    start = sentences(stuck_candidates(events, len(logs)), tr("If your test needs a leader, check these things:"))
-    return [start, tr("Each node must choose a new random timeout for each election."), *items]
+    terms, majorities = len({it.term for it in starts}), _majorities(events, len(logs), first=1)
+    if has_clock and (advice := _fast_elections(starts)):
+        # A test that skips time has fast elections, too. So the votes still matter if most terms have a majority.
+        return [sentences(advice, _uncounted(majorities) if 2 * majorities > terms else "")]
+    if advice := _uncounted(majorities):
+        return [advice]
+    stuck = stuck_candidates(events, len(logs))
+    votes = [it for it in events if type(it) is e.VoteGranted]
+    if not stuck and terms >= _MANY_WITHOUT_VOTES and votes and all(it.candidate == it.node for it in votes):
+        start = tr(
+            "raftlab sees elections in {count} terms, but no vote for another node. "
+            "If your test doesn't cut off the nodes, check these things:",
+            count=terms,
+        )
+        higher_term = tr(
+            "If a RequestVote has a higher term, the node must first move to this term and reset its vote. "
+            "Then it decides about the vote."
+        )
+        return [start, higher_term, tr("Each RequestVote must reach the other nodes."), equal_log, random_timeout]
+    return [sentences(stuck, tr("If your test needs a leader, check these things:")), random_timeout, *items]
+
+
+def _fast_elections(starts: Sequence[e.BecameCandidate]) -> str:
+    """Return advice if the node with the most elections starts them much faster than usual timeouts allow."""
+    for node, count in Counter(it.node for it in starts).most_common(1):
+        times = [it.at_us for it in starts if it.node == node]
+        if count >= _MANY_STARTS and 0 < (span_us := times[-1] - times[0]) < count * _SHORTEST_TIMEOUT_US:
+            return tr(
+                "{node} starts {count:,} elections in only {ms:,} ms. Check that a node resets its election timer "
+                "when it starts an election. Also check that the election timeout is much longer than the time for "
+                "a request and its answer.",
+                node=node,
+                count=count,
+                ms=ceil(span_us / 1000),
+            )
+    return ""
 
 
 def many_winners(facts: Facts) -> str:
@@ -121,18 +162,26 @@ def _last_entry(node: str, log: Log) -> str:
 
 def uncounted_votes(facts: Facts) -> str:
     """Return advice if a majority votes for one candidate in many of the terms after the last win."""
-    voters = {(it.term, it.node): {it.node} for it in facts.starts if it.term >= facts.next_term}
-    for event in facts.events:
+    return _uncounted(_majorities(facts.events, len(facts.logs), facts.next_term))
+
+
+def _majorities(events: Sequence[e.Event], nodes: int, first: int) -> int:
+    """Return the number of terms in which a majority votes for one candidate, from the term `first` on."""
+    voters = {(it.term, it.node): {it.node} for it in events if type(it) is e.BecameCandidate and it.term >= first}
+    for event in events:
         if type(event) is e.VoteGranted and (event.term, event.candidate) in voters:
             voters[event.term, event.candidate].add(event.node)
-    if (count := sum(len(it) >= _rivals(len(facts.logs)) for it in voters.values())) < _MANY_MAJORITIES:
+    return len({term for (term, _), it in voters.items() if len(it) >= _rivals(nodes)})
+
+
+def _uncounted(majorities: int) -> str:
+    if majorities < _MANY_MAJORITIES:
         return ""
     return tr(
-        "In {count} terms after term {term}, a majority votes for one candidate. But this candidate doesn't become "
+        "In {count} terms without a winner, a majority votes for one candidate. But this candidate doesn't become "
         "the leader. Check that a candidate counts its own vote, and check your formula for a majority. "
         "If both are correct, perhaps the votes get lost or arrive too late.",
-        count=count,
-        term=facts.next_term - 1,
+        count=majorities,
     )
 
 

@@ -1807,9 +1807,9 @@ def test_a_failed_test_gets_advice_about_candidates_that_never_try_again(path, c
     assert ("b and c are candidates in term 2" in first and "in a new term" in first) == has_advice
 
 
-@pytest.mark.parametrize(("apart_ms", "items"), [(1, 4), (60, 5)])
-def test_the_causes_of_a_missing_leader_are_a_list_after_the_likely_cause(path, apart_ms, items):
-    path.write_text(recording(lost_elections(12, apart_ms=apart_ms)))
+@pytest.mark.parametrize(("terms", "apart_ms", "items"), [(12, 1, 4), (3, 60, 5)])
+def test_the_causes_of_a_missing_leader_are_a_list_after_the_likely_cause(path, terms, apart_ms, items):
+    path.write_text(recording(lost_elections(terms, apart_ms=apart_ms)))
 
     start, *listed = run("check", path).stdout.split("\n  - ")
 

@@ -32,3 +32,29 @@ def starts(node, ms):
 
 def test_the_first_term_counts_for_equal_timeouts(path):
     assert "In 9 terms in a row" in said(path, in_terms(9, f"{starts('a', 200)}; {starts('b', 1)}"))
+
+
+@pytest.mark.parametrize("command", ["check", "diagnose"])
+@pytest.mark.parametrize(
+    ("changes", "cause"),
+    [
+        (in_terms(9, starts("a", 200) + "; b term={0} vote=a"), "In 9 terms without a winner, a majority votes"),
+        (in_terms(100, starts("a", 1)), "a starts 100 elections in only 99 ms."),
+        (in_terms(60, starts("a", 4) + "; b term={0} vote=a ms=1"), "a starts 60 elections in only 295 ms."),
+        (in_terms(9, f"{starts('a', 100)}; {starts('b', 100)}"), "elections in 9 terms, but no vote for another node"),
+    ],
+    ids=["uncounted votes", "no timer reset", "short timeout", "no votes"],
+)
+def test_evidence_replaces_the_general_list_for_no_leader(path, command, changes, cause):
+    text = said(path, changes, command)
+
+    assert cause in text
+    assert "If your test needs a leader, check these things" not in text
+
+
+def test_a_few_lost_elections_are_no_evidence(path):
+    assert "If your test needs a leader, check these things" in said(path, in_terms(3, starts("a", 1)))
+
+
+def test_slow_elections_do_not_blame_the_timer(path):
+    assert "elections in only" not in said(path, in_terms(100, starts("a", 200)))
