@@ -9,7 +9,15 @@ from typing import Final
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.core.events import BecameLeader, EntriesAppended, Event, InvariantBroken, LogTruncated, VoteGranted
+from raftlab.core.events import (
+    BecameCandidate,
+    BecameLeader,
+    EntriesAppended,
+    Event,
+    InvariantBroken,
+    LogTruncated,
+    VoteGranted,
+)
 from raftlab.core.events.replication import appended_by
 from raftlab.core.log import Entry, Log
 from raftlab.core.widths import cut
@@ -438,6 +446,8 @@ def _most_exact_texts(
     match broken.invariant:
         case "Election Quorum" | "Election Safety":
             return _for_election(usual, broken, term)
+        case "Candidate Term" if term == 0 and not any(type(it) is BecameCandidate and not it.term for it in events):
+            return _for_election(usual, broken, term)  # Without a candidate, the recorded role is probably wrong.
         case "Log Matching":
             return _for_log_matching(usual, broken, events)
         case "Needless Truncation" | "Commit Is Final" if is_all_snapshot:

@@ -58,3 +58,12 @@ def test_a_few_lost_elections_are_no_evidence(path):
 
 def test_slow_elections_do_not_blame_the_timer(path):
     assert "elections in only" not in said(path, in_terms(100, starts("a", 200)))
+
+
+@pytest.mark.parametrize("later", ["", "; c vote=a; a log=0"])
+def test_a_winner_of_term_0_has_not_raised_its_term(path, later):
+    text = said(path, "a role=candidate vote=a; b vote=a; a role=leader" + later)
+
+    assert "a becomes the leader in term 0, but the first election must be in term 1." in text
+    assert "Look at the code that starts an election. The node must add 1 to its term" in text
+    assert not any(it in text for it in ("0 of 3 votes", "nobody", "records the role"))

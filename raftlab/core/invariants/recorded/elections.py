@@ -181,7 +181,10 @@ class Elections:
         if Assumption.VOTES not in found.assumptions or found.is_majority(len(counted)):
             return
         needs = (Assumption.EVERY_CHANGE, Assumption.VOTERS, Assumption.VOTES)
-        if not found.proves_minority(self._against(leader)):
+        if term == 0 and not (leader.is_first or leader.restarted):  # We ignore the votes of term 0, so don't count.
+            text = stored("{node} becomes the leader in term 0, but the first election must be in term 1.")
+            found.add("Candidate Term", leader.fill_in(text), in_term(old), _leads(leader))
+        elif not found.proves_minority(self._against(leader)):
             found.doubt(Assumption.MAJORITIES, "Election Quorum", leader)
         elif leader.stays_leader and term > old.term and not leader.restarted:
             text = leader.fill_in(stored("{node} moves to term {term}, but doesn't step down."))
