@@ -319,7 +319,7 @@ def test_a_step_has_the_role_of_its_line(path):
     [
         (
             f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; c term=3; a term=3 role=follower",
-            "a starts no election in term 3",
+            "a has started no election in term 3",
         ),
         (
             f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; b term=2",

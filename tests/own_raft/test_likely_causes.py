@@ -4,7 +4,8 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
-from tests.own_raft.lines import recording
+from raftlab.session import open_traces
+from tests.own_raft.lines import ELECTED, recording
 
 
 @pytest.fixture
@@ -67,3 +68,18 @@ def test_a_winner_of_term_0_has_not_raised_its_term(path, later):
     assert "a becomes the leader in term 0, but the first election must be in term 1." in text
     assert "Look at the code that starts an election. The node must add 1 to its term" in text
     assert not any(it in text for it in ("0 of 3 votes", "nobody", "records the role"))
+
+
+@pytest.mark.parametrize(
+    ("between", "is_kept"), [("a log=1", True), ("a down=true; a boot=1 down=false role=follower", True), ("c", False)]
+)
+def test_a_later_election_explains_a_vote_only_if_it_can_have_started(path, between, is_kept):
+    vote = "b term=2 role=candidate vote=b; c term=2"
+    changes = f"{ELECTED}; c term=1 vote=a; {vote}; {between}; a term=2 role=candidate"
+
+    text = said(path, changes)
+
+    assert ("c moves to term 2 as a follower, but its vote is still for a" in text) == is_kept
+    timeline = open_traces([str(path)]).timeline
+    votes = [(it.node, it.term) for it in map(timeline.event, timeline.postings("VoteGranted"))]
+    assert (("c", 2) in votes) != is_kept

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from heapq import merge
 from operator import attrgetter
 from pathlib import Path
@@ -86,23 +87,26 @@ class Recording(Struct, kw_only=True):
         return self.clusters == 1 and not (self.verdict.violations or self.termless_snapshot) and all(starts)
 
     def kept_votes(self) -> Iterator[State]:
-        """Yield each state in which a node keeps its old vote in a new term, although no line shows this candidacy."""
+        """Yield each state in which a node keeps its old vote in a new term, although it can't have got a request."""
         if Assumption.NUMBERED not in self.verdict.assumptions:
             return
         # In Go, a request can leave before `Unlock` records the candidate. So the candidate's line can come after the
         # voter's line. If the test ends at this moment, the candidate's line never comes.
-        can_ask = {(it.term, it.node) for it in self.states if it.role is not FOLLOWER or it.dead}
-        terms = {term for term, _ in can_ask}
+        asking = [it for it in self.states if it.role is not FOLLOWER or it.dead]
+        terms = {it.term for it in asking}
+        can_ask = {(it.term, it.node) for it in asking if it.is_first or it.dead}
         running = [it for it in self.states if not it.dead]
         ends = [*{it.node: it for it in running}.values(), *(it.previous for it in running if it.restarted)]
         crashed = {id(it.previous) for it in self.states if it.dead}  # The line of a crash would show the new term.
         ends = [it for it in ends if it.role is not LEADER and id(it) not in crashed]
-        may_ask_next = {id(it): (it.term + 1, it.node) for it in ends}
+        # A node can ask only after the line before its candidacy, or after the last line of its process.
+        may_ask_next = defaultdict[int, set[tuple[int, str]]](set)
+        for line, term in (*((it.previous, it.term) for it in asking), *((it, it.term + 1) for it in ends)):
+            may_ask_next[id(line)].add((term, line.node))
         if Assumption.ORDER not in self.verdict.assumptions:
-            can_ask.update(may_ask_next.values())
+            can_ask.update(*may_ask_next.values())
         for state in self.states:
-            if candidacy := may_ask_next.get(id(state)):  # The last line of a process explains only later votes.
-                can_ask.add(candidacy)
+            can_ask.update(may_ask_next.get(id(state), ()))
             # If lines are missing, the node can have started an election and lost it.
             can_be_new = state.vote == state.node and Assumption.EVERY_CHANGE not in self.verdict.assumptions
             is_unasked = state.term in terms and (state.term, state.vote) not in can_ask
