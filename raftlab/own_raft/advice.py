@@ -209,6 +209,7 @@ _IN_ORDER: Final = (
     (_late_commits, Advice(needs_failure=True)),
     (elections.uncounted_votes, Advice(needs_failure=True)),
     (elections.stuck_candidates_at_end, Advice(needs_failure=True)),
+    (elections.many_winners_without_commit, Advice(needs_failure=True)),
     (elections.silent_nodes, Advice(is_guess=True)),
     (elections.many_winners, Advice(needs_failure=True, is_guess=True)),
 )

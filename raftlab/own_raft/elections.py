@@ -98,6 +98,17 @@ def many_winners(facts: Facts) -> str:
     )
 
 
+def many_winners_without_commit(facts: Facts) -> str:
+    """Return advice if a run has many winners and some entries, but no commit at all."""
+    if facts.commits or not any(map(appended_by, facts.events)) or not (advice := many_winners(facts)):
+        return ""
+    return sentences(
+        tr("Many elections have a winner, but raftlab sees no leader that commits an entry."),
+        advice,
+        tr("If your timers are correct, check the code that sends entries, and the code that commits them."),
+    )
+
+
 def refused_votes_at_end(facts: Facts) -> str:
     """Return advice about refused votes after the last win."""
     return refused_votes(facts.events, facts.logs, facts.next_term, facts.place)

@@ -4,6 +4,9 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
+from raftlab.diagnose import diagnose
+from raftlab.own_raft.answer import check
+from raftlab.own_raft.runs import Run
 from raftlab.session import open_traces
 from tests.own_raft.lines import ELECTED, recording
 
@@ -83,3 +86,18 @@ def test_a_later_election_explains_a_vote_only_if_it_can_have_started(path, betw
     timeline = open_traces([str(path)]).timeline
     votes = [(it.node, it.term) for it in map(timeline.event, timeline.postings("VoteGranted"))]
     assert (("c", 2) in votes) != is_kept
+
+
+@pytest.mark.parametrize(
+    ("more", "is_bug"), [("; a log=1", True), ("", False), ("; a log=1; b log=1; a commit=1", False)]
+)
+def test_many_winners_without_a_commit_are_a_possible_bug_if_the_test_fails(path, more, is_bug):
+    changes = ";".join(
+        f"a term={term} role=candidate vote=a ms=300; b term={term} vote=a; a role=leader"
+        f"{more if term == 1 else ''}; a role=follower"
+        for term in range(1, 11)
+    )
+
+    assert ("even when it has no new entries" in said(path, changes, "diagnose")) == is_bug
+    assert Run("test", check(path), result="failed").has_possible_bug == is_bug
+    assert not Run("test", check(path), result="passed").has_possible_bug
