@@ -146,22 +146,30 @@ def refused_votes(
                 "In {count} terms without a winner, {candidate} is the only candidate, and {node} reaches the same "
                 "term. But {node} doesn't vote for {candidate} (for example at {place})."
             ).format(count=len(new_terms), node=node, candidate=candidate, place=place(new_terms[-1]))
-            advice = tr(
-                "So the log of {candidate} is new enough for this vote. Check how your code compares the logs in "
-                "RequestVote. First compare the terms of the last entries. Only if they are equal, compare the lengths."
-            ).format(candidate=candidate)
-            ends = [_last_entry(it, logs[it]) for it in (candidate, node)]
-            conditions = tr(
-                "Check each condition for a vote in RequestVote. In a new term, a node has no vote yet. "
-                "So it can vote for a candidate of this term."
-            )
-            return sentences(
-                fact,
-                *([*ends, advice] if logs[candidate].last_index else [conditions, *ends]),
-                tr("An equal log gets the vote, so write `>=`, not `>`.") if own == other else "",
-                tr("Also check the `lastLogIndex` and `lastLogTerm` that the candidate sends."),
-            )
+            return sentences(fact, *_about_logs(candidate, node, logs))
     return ""
+
+
+def _about_logs(candidate: str, voter: str, logs: Mapping[str, Log]) -> list[str]:
+    """Return the advice for a voter that refuses an up-to-date log. The most likely fix comes first."""
+    equal = tr("An equal log gets the vote, so write `>=`, not `>`.")
+    request = tr("Also check the `lastLogIndex` and `lastLogTerm` that the candidate sends.")
+    own, other = logs[voter], logs[candidate]
+    if not other.last_index:
+        conditions = tr("If your code already does this, check the other conditions for a vote in RequestVote.")
+        return [tr("Both logs are empty."), equal, conditions, request]
+    advice = tr(
+        "Check how your code compares the logs in RequestVote. First compare the terms of the last entries. "
+        "Only if they are equal, compare the lengths."
+    )
+    return [
+        _last_entry(candidate, other),
+        _last_entry(voter, own),
+        tr("So the log of {candidate} is new enough for this vote.", candidate=candidate),
+        equal if (own.last_term, own.last_index) == (other.last_term, other.last_index) else "",
+        advice,
+        request,
+    ]
 
 
 def _last_entry(node: str, log: Log) -> str:

@@ -1750,8 +1750,8 @@ def test_refused_votes_are_named_if_no_node_ever_wins(path):
     text = said(path, ";".join(term.format(it, *("ab" if it % 2 else "ba")) for it in range(1, 11)))
 
     assert "becomes the leader. In 5 terms without a winner, a is the only candidate" in text
-    assert "run.jsonl:21). Check each condition for a vote in RequestVote." in text
-    assert "The log of a is empty. The log of b is empty. An equal log gets the vote" in text
+    assert "run.jsonl:21). Both logs are empty. An equal log gets the vote" in text
+    assert "check the other conditions for a vote in RequestVote." in text
     assert "First compare the terms" not in text
 
 

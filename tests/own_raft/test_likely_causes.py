@@ -101,3 +101,13 @@ def test_many_winners_without_a_commit_are_a_possible_bug_if_the_test_fails(path
     assert ("even when it has no new entries" in said(path, changes, "diagnose")) == is_bug
     assert Run("test", check(path), result="failed").has_possible_bug == is_bug
     assert not Run("test", check(path), result="passed").has_possible_bug
+
+
+REFUSALS = in_terms(5, starts("a", 200) + "; b term={0}") + "; b term=6 role=candidate vote=b"
+
+
+def test_the_fix_for_equal_logs_comes_before_other_causes(path):
+    text = said(path, REFUSALS)
+
+    assert "run.jsonl:13). Both logs are empty. An equal log gets the vote, so write `>=`, not `>`." in text
+    assert "has no vote yet" not in text
