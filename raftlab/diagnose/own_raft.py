@@ -77,16 +77,22 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
     last = {name: it.committed_at_crash if it.status is CRASHED else it.commit_index for name, it in nodes.items()}
     commits = {name: it for name, it in last.items() if it is not UNKNOWN}
     events = list(timeline.events(0, len(timeline)))
+    named: list[int] = []  # the positions of the events whose lines the advice names
 
     def place(event: Event) -> str:
-        origin = timeline.origin(events.index(event))
+        named.append(events.index(event))
+        origin = timeline.origin(named[-1])
         return f"{origin.file}:{origin.line}" if origin else ""
+
+    def at_named_line(verdict: str, advice: str) -> Diagnosis:
+        """Return the advice as a finding, so that the debugger opens at its line."""
+        return _report(found("possible-bug", verdict, advice, [(named[0], describe(events[named[0]]))], named[0]))
 
     if not timeline.postings("BecameLeader"):
         verdict = tr("raftlab finds no broken rule in this recording, but no node becomes the leader.")
         has_elections = len(logs) > 1 and timeline.postings("BecameCandidate")
         hint = sentences(*why_no_leader(events, logs, timeline.header.has_real_times, place)) if has_elections else ""
-        return Diagnosis(None, sentences(verdict, hint), hint=hint)
+        return at_named_line(verdict, hint) if named else Diagnosis(None, sentences(verdict, hint), hint=hint)
     facts = Facts(events, logs, timeline.header.has_real_times, place)
     advice = advice_for(facts)
     hint, guess = advice.before_facts(has_failed=None), advice.after_facts(has_failed=None)
@@ -95,6 +101,8 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         for node, commit, index in facts.end_table(commits)
     )
     verdict = tr("raftlab finds no broken rule in this recording.")
+    if named:
+        return at_named_line(verdict, sentences(hint, facts.summary()))
     return Diagnosis(True, sentences(verdict, hint, facts.summary(), guess, *ends), hint=hint)
 
 

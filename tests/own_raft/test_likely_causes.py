@@ -111,3 +111,15 @@ def test_the_fix_for_equal_logs_comes_before_other_causes(path):
 
     assert "run.jsonl:13). Both logs are empty. An equal log gets the vote, so write `>=`, not `>`." in text
     assert "has no vote yet" not in text
+
+
+@pytest.mark.parametrize("has_leader", [False, True])
+def test_the_debugger_opens_at_the_refused_vote_that_the_advice_names(path, has_leader):
+    after_win = ";".join(f"a term={term} role=candidate vote=a; b term={term} vote=none" for term in range(2, 8))
+    text = said(path, f"{ELECTED}; {after_win}" if has_leader else REFUSALS)
+    timeline = open_traces([str(path)]).timeline
+
+    (finding,) = diagnose(timeline, str(path)).findings
+
+    assert f"(for example at run.jsonl:{timeline.origin(finding.main).line})" in text
+    assert "write `>=`" in finding.effect
