@@ -22,16 +22,13 @@ from raftlab.importers.own_raft.recording import Recording, read_recording
 from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft.advice import Advice, advice_for
+from raftlab.own_raft.elections import NO_ELECTION_ADVICE
 from raftlab.own_raft.facts import Facts, Table, conflict
 from raftlab.own_raft.notes import notes_on, only_lacks_leader
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
 
-_ONLY_STARTS: Final = tr(
-    "The recording shows each node only when it starts or crashes. Record each change, too: in Python, call "
-    "`self.record()`. The top of the recorder's file shows how. If you already do this, check that your "
-    "election timers run."
-)
+_ONLY_STARTS: Final = sentences(tr("The recording shows each node only when it starts or crashes."), NO_ELECTION_ADVICE)
 
 
 class Finding(Struct, frozen=True):

@@ -19,6 +19,10 @@ if TYPE_CHECKING:
     from raftlab.core.log import Log
     from raftlab.own_raft.facts import Facts
 
+NO_ELECTION_ADVICE: Final = tr(
+    "If your test waits for a leader and gets none, check that your election timers run. If your nodes do start "
+    "elections, record each change: in Python, call `self.record()`. The top of the recorder's file shows how."
+)
 _ALMOST_TOGETHER: Final = 0.05
 """Candidates start almost together if their times differ by less than this part of the time since the last term."""
 _MANY_WINS: Final = 8

@@ -1771,10 +1771,10 @@ def test_if_no_node_ever_wins_diagnose_names_the_same_cause_as_check(path, term,
     assert cause in " ".join(run("diagnose", path).stdout.split())
 
 
-def test_diagnose_gives_no_advice_about_elections_if_the_nodes_only_start(path):
+def test_diagnose_gives_no_advice_about_votes_if_the_nodes_only_start(path):
     path.write_text(recording("a down=true"))
 
-    assert run("diagnose", path).stdout.split("no node becomes the leader.")[1].strip() == ""
+    assert "vote" not in run("diagnose", path).stdout
 
 
 def test_a_longer_log_with_an_older_term_is_no_reason_to_refuse_a_vote(path):

@@ -123,3 +123,10 @@ def test_the_debugger_opens_at_the_refused_vote_that_the_advice_names(path, has_
 
     assert f"(for example at run.jsonl:{timeline.origin(finding.main).line})" in text
     assert "write `>=`" in finding.effect
+
+
+@pytest.mark.parametrize("command", ["check", "diagnose"])
+def test_a_run_without_elections_names_the_timers_before_the_recorder(path, command):
+    text = said(path, "a down=true", command)
+
+    assert 0 < text.find("check that your election timers run") < text.find("`self.record()`")
