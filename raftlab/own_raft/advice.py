@@ -67,8 +67,9 @@ def _stuck_leader(facts: Facts) -> str:
     copies = sum(it.last_term == win.term and it.last_index >= index for it in logs.values())
     text = tr(
         "Leader {leader} has entry {index} from its own term, and a majority has stored it. But the highest commit "
-        "index is only {commit}. Check the code that increases the leader's commit index. This code must not skip the "
-        "last index, and `matchIndex` must not be too low."
+        "index is only {commit}. Check the code that increases the leader's commit index. If this code has a loop "
+        "over the log, the loop must also reach the last entry. When a follower confirms entries, the leader must "
+        "raise this follower's `matchIndex`."
     )
     return sentences(
         text.format(index=index, commit=facts.highest_commit, leader=win.node),

@@ -1675,7 +1675,7 @@ def test_a_leader_that_does_not_commit_must_count_itself_if_the_followers_are_no
     text = check(path).advice.text
 
     assert ("must also count itself" in text) == needs_own_copy
-    assert "the last index" in text
+    assert "the last entry" in text
 
 
 @pytest.mark.parametrize(

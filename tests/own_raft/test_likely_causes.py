@@ -130,3 +130,7 @@ def test_a_run_without_elections_names_the_timers_before_the_recorder(path, comm
     text = said(path, "a down=true", command)
 
     assert 0 < text.find("check that your election timers run") < text.find("`self.record()`")
+
+
+def test_the_advice_for_a_stuck_leader_says_what_the_loop_must_do(path):
+    assert "the loop must also reach the last entry" in said(path, f"{ELECTED}; a log=1; b log=1")
