@@ -170,7 +170,7 @@ def _later_rules(later: Sequence[Violation], recording: Recording) -> str:
         text = tr("This run also breaks {rules}. For {rule}, see {place}: {quotation}")
     return text.format(
         rule=shown(worst.invariant),
-        rules=listed(shown(it.invariant) for it in later),
+        rules=listed(shown(it.invariant) for it in sorted(later, key=lambda it: it is not worst)),
         place=recording.place(worst.state),
         quotation=shown(worst.text),
     )

@@ -89,7 +89,7 @@ def test_a_low_terminal_gets_no_picture_of_the_votes(path, lines, has_bars, caps
 def test_check_names_the_later_rules_and_quotes_the_loss_of_data(path):
     text = said(path, f"{STORED}; a commit=1; b commit=1; b vote=none; b vote=c; b log=")
 
-    assert "also breaks Needless Truncation and Commit Is Final." in text
+    assert "also breaks Commit Is Final and Needless Truncation." in text
     assert "For Commit Is Final, see run.jsonl:13: b deletes the committed" in text
 
 
