@@ -67,8 +67,9 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
             raise error from None
         opened = next(iter(clusters.values()))
         found = diagnose_clusters({name: it.timeline for name, it in clusters.items()})
-    if opened.timeline.header.is_own_raft:
-        found = replace(found, headline=sentences(found.headline, _used_lines(opened)))
+    if opened.timeline.header.is_own_raft and (used := _used_lines(opened)):
+        has_list = "\n" in found.headline
+        found = replace(found, headline=f"{found.headline}\n\n{used}" if has_list else sentences(found.headline, used))
     if form == "text" and not all_steps:
         found = with_short_rebuild(found)
     if form == "json":

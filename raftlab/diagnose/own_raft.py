@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Final
 
 from raftlab.core.events import Event, InvariantBroken
 from raftlab.core.model import CRASHED, LEADER, UNKNOWN
@@ -17,6 +18,9 @@ from raftlab.own_raft.notes import perhaps_broken
 from raftlab.own_raft.rules import TEXTS_BY_RULE, texts_for
 from raftlab.trace import Timeline
 from raftlab.view.describe import describe
+
+_NEXT_ITEM: Final = "\n- "
+"""This text comes before each item of a list. Markdown knows this form, too."""
 
 
 def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
@@ -93,7 +97,7 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         if not (timeline.postings("BecameCandidate") or timeline.postings("BecamePreCandidate")):
             hint = sentences(tr("raftlab sees no node that starts an election."), NO_ELECTION_ADVICE)
         else:
-            hint = sentences(*why_no_leader(events, logs, timeline.header.has_real_times, place))
+            hint = _NEXT_ITEM.join(why_no_leader(events, logs, timeline.header.has_real_times, place))
         hint = hint if len(logs) > 1 else ""  # The files of the other nodes can be missing.
         return at_named_line(verdict, hint) if named else Diagnosis(None, sentences(verdict, hint), hint=hint)
     facts = Facts(events, logs, timeline.header.has_real_times, place)
@@ -106,7 +110,7 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
     verdict = tr("raftlab finds no broken rule in this recording.")
     if named:
         return at_named_line(verdict, sentences(hint, facts.summary()))
-    return Diagnosis(True, sentences(verdict, hint, facts.summary(), guess, *ends), hint=hint)
+    return Diagnosis(True, _NEXT_ITEM.join([sentences(verdict, hint, facts.summary(), guess), *ends]), hint=hint)
 
 
 def _report(*findings: Finding) -> Diagnosis:

@@ -53,8 +53,10 @@ class Findings:
         """Return the chosen finding. Highlight the step whose event is at `position`."""
         finding, diagnosis = self.chosen, self.diagnosis
         if finding is None:
-            first, *rest = _SENTENCE_END.split(diagnosis.headline, maxsplit=1)
-            return tag("section.finding", tag("div", headline(first), tag("p.effect", map(_words, rest))))
+            paragraph, *items = diagnosis.headline.split("\n")
+            first, *rest = _SENTENCE_END.split(paragraph, maxsplit=1)
+            below = (tag("p.effect", map(_words, rest)), *(tag("p.effect", _words(it)) for it in items))
+            return tag("section.finding", tag("div", headline(first), below))
         steps = (tag("li", self._step(number, it, position)) for number, it in enumerate(finding.steps, 1))
         main, *less_important = diagnosis.findings
         others = self._list([it for it in less_important if it is not finding])

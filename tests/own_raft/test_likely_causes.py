@@ -8,6 +8,7 @@ from raftlab.diagnose import diagnose
 from raftlab.own_raft.answer import check
 from raftlab.own_raft.runs import Run
 from raftlab.session import open_traces
+from raftlab.tui.debug import details
 from tests.own_raft.lines import ELECTED, recording
 
 
@@ -134,3 +135,19 @@ def test_a_run_without_elections_names_the_timers_before_the_recorder(path, comm
 
 def test_the_advice_for_a_stuck_leader_says_what_the_loop_must_do(path):
     assert "the loop must also reach the last entry" in said(path, f"{ELECTED}; a log=1; b log=1")
+
+
+@pytest.mark.parametrize(
+    ("changes", "item"),
+    [
+        (in_terms(1, starts("a", 200)) + "; a", "- A candidate must count its own vote."),
+        (f"{ELECTED}; a log=1; a", "- b ends with commit index 0 and last log index 0."),
+    ],
+)
+def test_each_item_of_a_list_has_its_own_line_in_the_diagnosis(path, changes, item):
+    lines = output("diagnose", path, changes).splitlines()
+    found = diagnose(open_traces([str(path)]).timeline, str(path))
+
+    assert item in lines
+    assert lines[-1].startswith("raftlab used only")
+    assert item in ["".join(it.text for it in line) for line in details._findings(None, found)]

@@ -88,8 +88,10 @@ def _findings(view: DebugView, found: Diagnosis) -> list[Line]:
     """Return the main finding, and the other headlines. The first advice is before the steps, so it is visible."""
     if found.hint:
         verdict, hint, numbers = found.headline.partition(found.hint)
-        return [*_bold(verdict.strip()), (Piece(hint, "ink"),), *_muted(numbers.strip())]
-    lines = _bold(id_warning(found.findings[:1]) or found.headline)
+        facts = (line for it in numbers.strip().split("\n") for line in _muted(it))
+        return [*_bold(verdict.strip()), *((Piece(it, "ink"),) for it in hint.split("\n")), *facts]
+    headline, *items = (id_warning(found.findings[:1]) or found.headline).split("\n")
+    lines = [*_bold(headline), *(line for it in items for line in _muted(it))]
     if not found.findings:
         return lines
     main, *others = found.findings
