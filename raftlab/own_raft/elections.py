@@ -57,7 +57,8 @@ def why_no_leader(
     terms, majorities = len({it.term for it in starts}), _majorities(events, len(logs), first=1)
     if has_clock and (advice := _fast_elections(starts)):
         # A test that skips time has fast elections, too. So the votes still matter if most terms have a majority.
-        return [sentences(advice, _uncounted(majorities) if 2 * majorities > terms else "")]
+        counting = tr("If your timers are correct, check how a candidate counts its votes.")
+        return [sentences(advice, counting if 2 * majorities > terms else "")]
     if advice := _uncounted(majorities):
         return [advice]
     stuck = stuck_candidates(events, len(logs))

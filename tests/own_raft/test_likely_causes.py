@@ -151,3 +151,9 @@ def test_each_item_of_a_list_has_its_own_line_in_the_diagnosis(path, changes, it
     assert item in lines
     assert lines[-1].startswith("raftlab used only")
     assert item in ["".join(it.text for it in line) for line in details._findings(None, found)]
+
+
+def test_fast_elections_make_the_counting_only_a_second_cause(path):
+    text = said(path, in_terms(60, starts("a", 4) + "; b term={0} vote=a ms=1"))
+
+    assert "its answer. If your timers are correct, check how a candidate counts its votes." in text
