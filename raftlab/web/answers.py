@@ -53,7 +53,7 @@ class Order(Answers):
             yield tag("p.muted", tr("Your order:"))
             yield [self._option(int(it), left.pop(int(it)), is_chosen=True) for it in order]
         if left:
-            yield tag("p.muted", tr("Choose the next sentence:") if order else tr("Choose the first sentence:"))
+            yield tag("p.muted", tr("What comes next?") if order else tr("What comes first?"))
             yield [self._option(number, label, is_chosen=False) for number, label in left.items()]
 
     def check(self) -> None:
