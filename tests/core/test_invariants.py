@@ -248,7 +248,8 @@ SAID: list[tuple[list[Event | list[Event]], str]] = [
     ),
     (
         [IMPORTED, leads("n1", 2), appends("n1", 1, 2), commits("n1", 1), leads("n3", 3)],
-        "n3 leads term 3, but lacks a committed entry. The leader of term 2 committed this entry at index 1",
+        "n3 leads term 3, but a committed entry is missing from its log. "
+        "The leader of term 2 committed this entry at index 1",
     ),
     (
         [appends("n1", 1, 1, "a"), appends("n2", 1, 2, "b"), applies("n1", 1), applies("n2", 1)],

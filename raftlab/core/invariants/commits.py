@@ -144,8 +144,8 @@ class Commits:
         self._report(
             "Leader Completeness",
             stored(
-                "{name} leads term {term}, but lacks a committed entry. The leader of term {commit_term} committed "
-                "this entry at index {index}",
+                "{name} leads term {term}, but a committed entry is missing from its log. The leader of term "
+                "{commit_term} committed this entry at index {index}",
                 name=name,
                 term=term,
                 index=index,
