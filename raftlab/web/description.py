@@ -91,7 +91,7 @@ def missing_labels(shown: Picture, drawn: Collection[str]) -> Iterator[str]:
     if links and not any(it.startswith("network ") for it in drawn):  # not translated
         yield tr("{node}: {quotation}", node=tr("links that work"), quotation=", ".join(links))
     for client in (it for it in shown.clients if f"client {it.name} name" not in drawn):  # not translated
-        name = client.name if client.has_left else tr("{client} at {node}", client=client.name, node=client.node)
+        name = client.name if client.has_left else tr("{client} (at {node})", client=client.name, node=client.node)
         yield tr("{node}: {quotation}", node=name, quotation=client.words)
 
 

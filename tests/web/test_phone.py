@@ -18,7 +18,7 @@ def labels(reader):
         ("figure-8-safe?step=7", "s2 and s3: “no: my log is newer”"),
         ("figure-8?step=20", "s2 and s3 deleted entry 2."),
         ("figure-7?step=14", "f deleted entries 4–11."),
-        ("exactly-once?step=9", "Alice at n2: waits"),
+        ("exactly-once?step=9", "Alice (at n2): waits"),
         ("joint-consensus?step=9", "n1, n2 and n3: “old voter”"),
         ("joint-consensus?step=9", "n4, n5 and n6: “new voter”"),
         ("star-partition?step=4", "links that work: n1–n3, n2–n3, n3–n4, n3–n5"),

@@ -179,7 +179,7 @@ def draw_client(layout: Layout, client: Client) -> list[Shape]:
     row = layout.rows[client.node]
     x, y = layout.x(row), layout.y[client.node]
     name, has_line = client.name, not client.has_left
-    with_node = tr("{client} at {node}", client=name, node=row.name)
+    with_node = tr("{client} (at {node})", client=name, node=row.name)
     is_in_row = places.bars_on_top and row.role == "follower"
     if is_in_row:
         name, way, has_line = with_node, (x, y, x, y), False
