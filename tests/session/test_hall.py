@@ -91,7 +91,10 @@ def test_the_requests_of_a_deaf_node_arrive_beside_its_broken_links(
 
 
 def test_the_good_link_of_a_node_without_the_entry_is_drawn() -> None:
-    assert "link n2 n3" in shapes(slide("partial-partitions", "left-behind", "has a good link to n2"))
+    found = shapes(slide("partial-partitions", "left-behind", "has a good link to n2"))
+
+    assert {it[-5:] for it in found if it.startswith("network ") and isinstance(found[it], Path)} == {"n1 n2", "n2 n3"}
+    assert not [it for it in found if it.startswith("link ")]
 
 
 def test_no_grey_link_runs_beside_the_requests_of_a_handover() -> None:
@@ -158,13 +161,17 @@ def test_a_pre_vote_of_a_deaf_node_runs_beside_its_broken_way_back() -> None:
     assert min(found["broken n2 n3 cross"].points[1::2]) > request.points[-1] + 36
 
 
-def test_the_nodes_keep_their_places_on_the_map_after_a_repair() -> None:
+@pytest.mark.parametrize(
+    ("step", "sentences", "nodes"),
+    [("exam-repair", ("Now even", "n3 reaches n4"), 5), ("no-rest", ("Soon", "lost"), 3)],
+)
+def test_the_nodes_keep_their_places_on_the_map_if_a_link_changes(step, sentences, nodes) -> None:
     before, after = (
         {key: (it.x, it.y) for key, it in found.items() if key.startswith("network ") and isinstance(it, Circle)}
-        for found in (shapes(slide("partial-partitions", "exam-repair", it)) for it in ("Now even", "n3 reaches n4"))
+        for found in (shapes(slide("partial-partitions", step, it)) for it in sentences)
     )
 
-    assert len(before) == 5
+    assert len(before) == nodes
     assert before == after
 
 
@@ -228,12 +235,6 @@ def test_a_repeated_answer_stays_in_the_picture() -> None:
     flying = slide("commit", "answer-twice", "The same answer arrives again").scene.flying
 
     assert [(it.flight.source, it.flight.target) for it in flying] == [("n2", "n1")]
-
-
-def test_options_leave_room_between_a_broken_link_and_the_links_that_work() -> None:
-    found = shapes(LectureScreen(question_of(step_show("partial-partitions", "left-behind"))))
-
-    assert dist(found["link n1 n2"].points[:2], found["link n1 n2"].points[-2:]) > 200
 
 
 @pytest.mark.parametrize(

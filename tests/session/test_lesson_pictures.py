@@ -933,7 +933,7 @@ def test_one_refused_request_does_not_end_the_repair_of_a_log() -> None:
 
 def test_broken_links_are_drawn_without_a_single_leader_too() -> None:
     shapes = Drawing(DARK).nodes(at("partial-partitions", 2).players[0].scene()).still
-    links = {"broken n1 n3", "broken n1 n3 cross", "link n1 n2", "link n2 n3"}
+    links = {"broken n1 n3", "broken n1 n3 cross"}
 
     assert {it.key for it in shapes if it.key.startswith(("broken ", "link "))} == links
 

@@ -43,15 +43,18 @@ def with_working_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation with its broken links. If few links work, show the working links instead.
 
     They go on a map, because people can't follow a bundle of curves. The map also replaces the partition lines.
+    Three nodes get the map in addition to their broken links and partition lines.
     """
 
     def linked(picture: Picture) -> Picture:
         cluster = timeline.state(picture.position)
         links = list(combinations([row.name for row in picture.rows], 2))
         working = tuple((a, b) for a, b in links if not (cluster.is_cut(a, b) and cluster.is_cut(b, a)))
-        if len(picture.rows) <= 3 or not 0 < len(working) < len(links) / 2:
-            return picture
         one_way = tuple((a, b) for it in working for a, b in (it, it[::-1]) if cluster.is_cut(b, a))
+        if len(picture.rows) <= 3:  # These rows have room for their broken links, too.
+            return picture if one_way else replace(picture, on_map=working)
+        if not 0 < len(working) < len(links) / 2:
+            return picture
         if one_way or len(picture.rows) > MOST_ON_MAP:  # The map has no arrows.
             return replace(_without_arrows(picture), working=working, one_way=one_way)
         return replace(picture, working=working, on_map=working, cuts=())

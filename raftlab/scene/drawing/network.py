@@ -62,5 +62,8 @@ def _ring(names: tuple[str, ...], links: tuple[tuple[str, str], ...]) -> tuple[s
         ends = sorted(sorted(map(ring.index, it)) for it in links)
         return sum(a < c < b < d for (a, b), (c, d) in combinations(ends, 2))
 
+    if len(names) == 3:  # These links never cross, so each node can keep its place.
+        left, top, right = sorted(names)
+        return top, right, left
     first = max(reversed(names), key=lambda name: sum(name in it for it in links))
     return min(((first, *it) for it in permutations(name for name in names if name != first)), key=crossings)
