@@ -157,8 +157,8 @@ def _hears(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Bo
     cluster = timeline.state(position)
     running = [name for name in cluster.nodes if runs(cluster, name)]
     for name in table.names:
-        heard = " ".join(other for other in running if other != name and not cluster.is_cut(other, name))
-        text = tr("can hear {heard}", heard=heard) if heard else tr("can hear no node")
+        heard = [other for other in running if other != name and not cluster.is_cut(other, name)]
+        text = tr("can hear {heard}", heard=listed(heard)) if heard else tr("can hear no node")
         yield (Box(text, "strong") if name in running else Box(tr("doesn't run"), "muted"),)
 
 
