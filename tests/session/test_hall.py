@@ -91,7 +91,7 @@ def test_the_requests_of_a_deaf_node_arrive_beside_its_broken_links(
 
 
 def test_the_good_link_of_a_node_without_the_entry_is_drawn() -> None:
-    found = shapes(slide("partial-partitions", "left-behind", "has a good link to n2"))
+    found = shapes(slide("partial-partitions", "left-behind", "is committed, because"))
 
     assert {it[-5:] for it in found if it.startswith("network ") and isinstance(found[it], Path)} == {"n1 n2", "n2 n3"}
     assert not [it for it in found if it.startswith("link ")]
