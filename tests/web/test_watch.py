@@ -93,8 +93,8 @@ def test_figure_8_shows_the_vote_rule_until_its_question_is_answered():
     assert rule not in reader.view.text
 
 
-def test_the_experiment_that_the_end_of_figure_8_suggests_saves_the_entry():
-    assert ["go back 8 steps" in Reader(f"#/watch/figure-8?step={it}").view.text for it in (21, 22)] == [False, True]
+def test_the_experiment_that_the_notes_of_figure_8_suggest_saves_the_entry():
+    assert ["With one new entry" in Reader(f"#/watch/figure-8?step={it}").view.text for it in (21, 22)] == [False, True]
     assert "s1 crashes." in Reader("#/watch/figure-8?step=15").view.text
     reader = Reader("#/watch/figure-8?step=14")
 
