@@ -118,6 +118,12 @@ def test_an_old_leader_stays_in_front_unless_both_other_nodes_are_there(step: st
     assert slide("partial-partitions", step, "steps down").scene.after.row("n1").role == role
 
 
+def test_a_leader_without_a_majority_steps_down_beside_its_bar() -> None:
+    picture = slide("partial-partitions", "check-quorum", "makes n1 step down").scene.after
+
+    assert [it.node for it in picture.bars] == [it.name for it in picture.rows if it.role == "former"] == ["n1"]
+
+
 def test_the_slides_of_a_lesson_have_numbers_from_the_first_to_the_last() -> None:
     it, numbers = Presenter(lesson_parts("partial-partitions")), []
     while not it.reply.message:

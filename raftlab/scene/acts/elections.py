@@ -180,6 +180,8 @@ def show_step_down(director: Director, beat: StepDown) -> Act:
     if beat.is_about("down.quorum"):
         bars = leader_bars(director, director.state(act.start.position), act.start)
         few = tuple(bar for bar in bars if bar.node == node and len(bar.counted) < majority(len(bar.voters)))
+        if few:  # The node stays beside its bar.
+            act = replace(act, end=with_roles(act.end, {node: "former"}))
         return act.changed(lambda it: replace(it, bars=few))
     if beat.is_about("down.left"):
         # The leader steps down because the new voters have confirmed their list.
