@@ -113,9 +113,17 @@ def test_the_table_of_links_leaves_room_for_round_nodes(step: str, sentence: str
     assert isinstance(shapes(slide("partial-partitions", step, sentence))["n1 disc"], Circle)
 
 
-@pytest.mark.parametrize(("step", "role"), [("no-rest", "former"), ("calm", "follower")])
-def test_an_old_leader_stays_in_front_unless_both_other_nodes_are_there(step: str, role: str) -> None:
-    assert slide("partial-partitions", step, "steps down").scene.after.row("n1").role == role
+@pytest.mark.parametrize("step", ["no-rest", "calm", "deaf-node"])
+def test_the_message_to_an_old_leader_does_not_cover_a_broken_link(step: str) -> None:
+    view = slide("partial-partitions", step, "and steps down")
+    found = shapes(view)
+    paths = [it for key, it in found.items() if key.startswith("broken ") and isinstance(it, Path)]
+    points = [point for it in paths for point in zip(it.points[::2], it.points[1::2], strict=True)]
+    boxes = [found[it.flight.name] for it in view.scene.flying]
+
+    assert view.scene.after.row("n1").role == "former"
+    assert boxes
+    assert not any(0 < x - it.x < it.width and 0 < y - it.y < it.height for it in boxes for x, y in points)
 
 
 def test_a_leader_without_a_majority_steps_down_beside_its_bar() -> None:

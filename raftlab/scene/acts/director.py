@@ -62,6 +62,12 @@ class Flight(Struct, frozen=True):
         """Return a name that tells the messages of a beat apart, such as "vote n2 n1"."""
         return f"{self.kind} {self.source} {self.target}"
 
+    def avoids_links(self, picture: Picture) -> bool:
+        """Return whether this higher term goes between two rivals, with the broken links of three nodes in its way."""
+        rivals = {it.name for it in picture.rows if it.role != "follower"}
+        is_alone = self.kind == "term" and self.stays and not self.is_paired
+        return is_alone and {self.source, self.target} <= rivals and len(picture.rows) == 3 and bool(picture.broken)
+
 
 class Act(Struct, frozen=True):
     """The animation of one beat: its first picture, its last picture, and the messages that fly in between."""

@@ -29,10 +29,13 @@ def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 def _with_old_leader_in_front(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Keep a leader that steps down at the left. Among the followers, its messages would cross the broken link."""
-    has_room = any(it.role == "follower" and it.name != beat.node for it in act.end.rows)
-    if beat.is_about("down.term") and has_room and _with_network(act.end, timeline).intact:
-        return replace(act, end=with_roles(act.end, {beat.node: "former"}))
-    return act
+    if not beat.is_about("down.term"):
+        return act
+    front = with_roles(act.end, {beat.node: "former"})
+    has_follower = any(it.role == "follower" for it in front.rows)
+    linked = _with_links(front, timeline.state(front.position))
+    has_room = has_follower and _with_network(act.end, timeline).intact
+    return replace(act, end=front) if has_room or any(it.avoids_links(linked) for it in act.flights) else act
 
 
 def _with_room_for_messages(act: Act) -> Act:

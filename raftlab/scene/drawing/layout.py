@@ -125,8 +125,8 @@ class Layout:
         """
         below = 130 if self.picture.bars else 84
         nodes = [self.y[row.name] for row in self.picture.rows if row.role != "follower"]
-        if beside_nodes:  # The word "candidate" is at the left of its node.
-            nodes = [self.y[row.name] for row in self.picture.rows if row.role == "candidate"]
+        if beside_nodes:  # The word "candidate" is at the left of its node. So is a message to an old leader.
+            nodes = [self.y[row.name] for row in self.picture.rows if row.role in ("candidate", "former")]
             nodes += (self.y[it.node] for it in self.picture.clients if it.node in self.y)
         nodes += map(self.bar_y, self.picture.bars)
         lines = map(self.cut_y, self.picture.cuts)

@@ -57,6 +57,10 @@ def way_of(layout: Layout, flight: Flight) -> Curve | None:
     if _waits_at_follower(flight, way):  # The arrows share one stem, which passes left of the boxes.
         x = way.start_x - 0.7 * layout.places.message_gap
         return way._replace(start_x=x, out_x=x, out_y=way.end_y, in_x=x)
+    if flight.avoids_links(layout.picture) and not layout.places.bars_on_top:  # A phone has no room at the left.
+        x, y = layout.places.leader_x - layout.radius - 24, way.start_y + copysign(56, way.end_y - way.start_y)
+        end = 2 * layout.places.leader_x - way.end_x
+        return Curve(x, y, x - 160, y, end - 160, way.end_y, end, way.end_y)
     if not flight.is_paired:
         return way
     side, down = copysign(1, way.out_x - way.start_x), copysign(1, way.end_y - way.start_y)
