@@ -14,7 +14,7 @@ from raftlab.core.quorum import majority
 from raftlab.language import listed, sentences, tr
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
     from raftlab.core.log import Log
     from raftlab.own_raft.facts import Facts
@@ -54,6 +54,7 @@ def why_no_leader(
     starts = [it for it in events if type(it) is e.BecameCandidate]
     if has_clock and (advice := equal_timeouts(starts, len(logs))):
         return [sentences(advice, tr("If your timeouts are already random, check these things:")), *items]
+    starts = list(_starts_that_can_win(events, len(logs)))
     terms, majorities = len({it.term for it in starts}), _majorities(events, len(logs), first=1)
     if has_clock and (advice := _fast_elections(starts)):
         # A test that skips time has fast elections, too. So the votes still matter if most terms have a majority.
@@ -66,7 +67,7 @@ def why_no_leader(
     if not stuck and terms >= _MANY_WITHOUT_VOTES and votes and all(it.candidate == it.node for it in votes):
         start = tr(
             "raftlab sees elections in {count} terms, but no vote for another node. "
-            "If your test doesn't cut off the nodes, check these things:",
+            "If your test keeps a majority running and connected, check these things:",
             count=terms,
         )
         higher_term = tr(
@@ -75,6 +76,18 @@ def why_no_leader(
         )
         return [start, higher_term, tr("Each RequestVote must reach the other nodes."), equal_log, random_timeout]
     return [sentences(stuck, tr("If your test needs a leader, check these things:")), random_timeout, *items]
+
+
+def _starts_that_can_win(events: Sequence[e.Event], nodes: int) -> Iterator[e.BecameCandidate]:
+    """Yield the elections that begin while a majority of the nodes runs."""
+    down: set[str | None] = set()
+    for event in events:
+        if type(event) is e.NodeCrashed:
+            down.add(event.node)
+        elif type(event) is e.NodeRestarted:
+            down.discard(event.node)
+        elif type(event) is e.BecameCandidate and nodes - len(down) >= majority(nodes):
+            yield event
 
 
 def _fast_elections(starts: Sequence[e.BecameCandidate]) -> str:
@@ -202,8 +215,8 @@ def _uncounted(majorities: int) -> str:
     if majorities < _MANY_MAJORITIES:
         return ""
     return tr(
-        "In {count} terms without a winner, a majority votes for one candidate. But this candidate doesn't become "
-        "the leader. Check that a candidate counts its own vote, and check your formula for a majority. "
+        "In {count} terms without a winner, most of the recorded nodes vote for one candidate. If these nodes are a "
+        "majority of the voters, check that a candidate counts its own vote. Also check your formula for a majority. "
         "If both are correct, perhaps the votes get lost or arrive too late.",
         count=majorities,
     )

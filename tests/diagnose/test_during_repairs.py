@@ -444,7 +444,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("upgrade-while-cut-off", "n2 was down, and n3 didn't answer", "why n2 and n3 didn't answer"),
         ("power-loss-one-stays-off", "a power failure", "If n3 is down and has good data"),
         ("power-loss-one-stays-off", "you don't need a rebuild", "Find out why n1 and n3 stopped"),
-        ("broken-link-34", "its higher term can cause one more election", "Also found"),
+        ("broken-link-34", "n2's higher term can cause one more election", "Also found"),
         ("forced-while-cut-off", "n2 and n3 stopped because of this", "Also found: n2"),
         ("typo-then-stop", "n2 and n4 were down", "Find out why n4 stopped"),
         ("second-voter-and-stop", "first: If n1 is still down, start it", "First follow"),

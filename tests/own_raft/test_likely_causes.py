@@ -43,7 +43,10 @@ def test_the_first_term_counts_for_equal_timeouts(path):
 @pytest.mark.parametrize(
     ("changes", "cause"),
     [
-        (in_terms(9, starts("a", 200) + "; b term={0} vote=a"), "In 9 terms without a winner, a majority votes"),
+        (
+            in_terms(9, starts("a", 200) + "; b term={0} vote=a"),
+            "In 9 terms without a winner, most of the recorded nodes vote",
+        ),
         (in_terms(100, starts("a", 1)), "a starts 100 elections in only 99 ms."),
         (in_terms(60, starts("a", 4) + "; b term={0} vote=a ms=1"), "a starts 60 elections in only 295 ms."),
         (in_terms(9, f"{starts('a', 100)}; {starts('b', 100)}"), "elections in 9 terms, but no vote for another node"),
@@ -59,6 +62,11 @@ def test_evidence_replaces_the_general_list_for_no_leader(path, command, changes
 
 def test_a_few_lost_elections_are_no_evidence(path):
     assert "If your test needs a leader, check these things" in said(path, in_terms(3, starts("a", 1)))
+
+
+@pytest.mark.parametrize("ms", [15, 230])
+def test_elections_while_a_majority_is_down_are_no_evidence(path, ms):
+    assert "If your test needs a leader" in said(path, "b down=true; c down=true;" + in_terms(70, starts("a", ms)))
 
 
 def test_slow_elections_do_not_blame_the_timer(path):

@@ -136,7 +136,9 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
             return main.start_us - JUST_BEFORE <= case.start_us and case.end_us <= main.end_us
         case "broken-link", "one-way-network" if search := main.marks.get("vote_request"):
             is_same_search = search.node == case.node and search.start_us - SLACK <= case.start_us <= search.end_us
-            return is_same_search and (search.end_us <= main.end_us + REPORT_DELAY or not main.is_back)
+            # etcd 3.4 can log a broken link only once. It explains the rest if the leader gets none of the requests.
+            stays_broken = not main.is_back and case.election.leader in {*main.nodes} - {*case.others}
+            return is_same_search and (search.end_us <= main.end_us + REPORT_DELAY or stays_broken)
         case "slow-disks", "one-way-network" if case.has("lost_majority") and case.is_back:
             # The old leader waits for these disks. But if another node leads, the old leader should hear it.
             winners = {it.node for it in case.history.all("new-leader", ANY_NODE, case.start_us, case.end_us)}

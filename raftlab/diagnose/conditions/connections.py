@@ -87,7 +87,9 @@ def _is_near_a_start(case: Case, sign: Sign) -> bool:
 
 
 def _is_joining(history: ClusterHistory, sign: Sign) -> bool:
-    """Return whether the other end of this connection is a new node that finds its first leader at about this time."""
+    """Return whether a connection fails only for a moment, while its other end is new and finds its first leader."""
+    if sign.logged.error and not history.about("connected", sign.peer, sign.at_us, sign.at_us + _AT_ONCE, by=sign.node):
+        return False
     start, follows = history.first("started", sign.peer), history.first("follows", sign.peer)
     return bool(start and not start.term and follows and abs(sign.at_us - follows.at_us) < _OWN_CONNECTIONS)
 

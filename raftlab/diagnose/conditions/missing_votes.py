@@ -272,7 +272,7 @@ def add_leader_without_the_node(case: Case) -> None:
     has_helped = node in followers or history.first("voted", node, win.at_us - SLACK, win.at_us + SLACK)
     if not down and win.at_us >= case.start_us:  # For an earlier win, the kind "cut-off" has the right checks.
         case.marks["their_leader"], case.nodes = win, [node]
-    elif down and not (down.unseen or has_helped):
+    elif down and not (down.unseen or down.is_back or has_helped):
         searches = history.all("search", ANY_NODE, case.start_us, down.at_us - ELECTION_TIME)
         case.marks["lost_leader"], case.others = win, sorted({it.node for it in searches if not it.is_back})
 

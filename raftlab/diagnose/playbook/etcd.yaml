@@ -392,7 +392,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
           reason: |-
-            Did a node run with `--force-new-cluster`, or with empty, older or restored data? Then do this step once for each old directory, and begin with the original cluster's data. Otherwise do it only once, with the old directories of all nodes: `dir1 dir2 dir3`.
+            Before your repair, did a node run with `--force-new-cluster`, or with empty, older or restored data? Then do this step once for each old directory, and begin with the original cluster's data. Otherwise do it only once, with the old directories of all nodes: `dir1 dir2 dir3`.
             Read the notes that raftlab prints: the script can skip confirmed writes. If two clusters have changed the same key, only your clients know which value is right. For Kubernetes, skip this step: raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
         - <<: *last-writes

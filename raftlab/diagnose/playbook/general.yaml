@@ -150,7 +150,7 @@ advice:
     - &test-link
       text: "{?!has_recovered}Test the connection between {nodes}, in both directions."
       command: *connect
-      risk: "{?!has_pre_vote}{?!has_recovered}Risk: {vote_request} has started elections. When the connection works again, its higher term can cause one more election."
+      risk: "{?!has_pre_vote}{?!has_recovered}This test is harmless. But when you repair the connection, {vote_request}'s higher term can cause one more election."
       reason: "This command tests the connection to {node}. Run it on {first}. Then run it on {node}, with the address of {first}."
     - {<<: *test-link, text: "{?has_recovered}If the trouble goes on or returns, test the connection between {nodes}, in both directions."}
   mute-leader: [*network]

@@ -86,7 +86,8 @@ class RepairFacts:
     def all_ended(self) -> bool:
         """All voters can have ended at the same time, and several of them show no reason."""
         stops = self._case.stops
-        are_all = {*stops.down_first} >= {*self._case.voters} and self._case.first.unseen
+        are_unseen = all(it.unseen for it in self._history.down_at(self._case.voters, self._case.start_us))
+        are_all = are_unseen and {*stops.down_first} >= {*self._case.voters}
         return are_all and len(stops.ended_without_reason) > 1 and not (stops.signalled or stops.commanded)
 
     @property
