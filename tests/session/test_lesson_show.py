@@ -1186,7 +1186,7 @@ def test_a_caption_says_why_an_answer_has_a_lower_term_than_its_sender() -> None
         show.do(command)
 
     assert next(it.reason for it in show.players[0].show.beats if it.kind == "down.term") == (
-        "n1 sent this answer when it was still in term 10. A leader can't ignore an answer with a higher term."
+        "n1 sent this answer when it was still in term 10. A leader must step down if an answer has a higher term."
     )
 
 

@@ -150,7 +150,7 @@ def _draft(beat: StepDown, *, is_answer: bool, is_outdated: bool) -> Draft:
         return _without_cause(name)
     if is_answer:
         text = tr("{name} sees a higher term in {sender}'s answer and steps down.", sender=beat.sender, name=name)
-        because = tr("A leader can't ignore an answer with a higher term.")  # It can ignore a vote request.
+        because = tr("A leader must step down if an answer has a higher term.")  # It can ignore a vote request.
         if is_outdated:  # The sender's term has risen while the answer was on its way. The picture shows both terms.
             earlier = tr("{node} sent this answer when it was still in term {term}.", node=beat.sender, term=beat.term)
             because = sentences(earlier, because)
