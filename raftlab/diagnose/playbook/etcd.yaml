@@ -382,12 +382,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: the script can overwrite a client's new value. So keep the clients stopped until the script has finished. `writes.sh` can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            Here, DB is the file from which you have restored. Instead of OLD_DIR, write one old directory of each node, even a damaged one: `dir1 dir2 dir3`. If a node has several old directories, use its oldest one. Then repeat this step with each newer one.
+            Here, DB is the file from which you have restored. Name one old directory of each node, even a damaged one. With three nodes, write `dir1 dir2 dir3` for OLD_DIR. If a node has several old directories, use its oldest one. Then repeat this step with each newer one.
             Read the notes that raftlab prints: the script can skip confirmed writes. For Kubernetes, skip this step: raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
         - &last-writes
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, repeat the writes that only the old WALs have."
+          risk: "Risk: the script can overwrite a client's new value. So keep the clients stopped until the script has finished. `writes.sh` can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first. It can even have changes that you left out of `keys.sh`: delete these lines."
           command: |-
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
@@ -587,7 +588,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &copy {text: "{?!rebuild_is_certain}Copy the data directory of {node} to a safe place.", command: "cp -a {data_dir} BACKUP_DIR"}
     - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, put the file back while {node} isn't running. If all nodes run after that, skip the next steps."
       stops: [node]
-      reason: You can overwrite the empty `db` that etcd has made in its place.
+      reason: If etcd has made an empty `db` in its place, overwrite this empty file.
     - text: "{?!behind}{?!bad_sum}{?!bad_length}{?!database}Check whether somebody has moved or deleted files from {node}'s folders `member/snap` and `member/wal`. If you find these files, put them back and start {node}."
       reason: Don't replace a file with an older copy. If all nodes work again, skip the next steps.
     - *repair
@@ -621,7 +622,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - <<: *watchers
         text: "{?is_damaged_alone}If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver."
     - text: "{?!wal}After the repair, check that your newest keys exist. Also check the oldest keys that no client has changed."
-      reason: This check matters most if a node has made a new database from its WAL. If the cluster was once restored from a snapshot, such a database lacks the restored keys.
+      reason: A database that etcd has made from its WAL can lack the keys of an earlier restore. If keys are missing, `raftlab etcd keys` can copy them from a backup.
     - text: "{?!checks_disks_first}Run `journalctl -k` on the <together:machine|machines> of {together}, and look for disk errors."
       reason: "{?behind}Find out whether a person or a cleanup job deleted or replaced `member/snap/db`. Otherwise this can happen again."
   spare-file-gone:
