@@ -106,8 +106,8 @@ class BeatActs:
         """Return the finished act of a beat."""
         if number not in self._acts:
             act, beat = self._continuing_act(number), self._beats[number]
-            if beat.is_about("entry.more") and number and self._beats[number - 1].position == beat.position:
-                act = Act(act.end, act.end)  # The previous beat has already shown this commit.
+            if number and _repeats_commit(beat, self._beats[number - 1]):
+                act = Act(act.end, act.end)
             if self._lecture:
                 act = self._lecture.finished(act, beat)
             if self._hidden:
@@ -229,6 +229,12 @@ def is_applied_in_next_beat(beats: Sequence[Beat], number: int) -> bool:
     commit, following = beats[number], beats[number + 1 : number + 2]
     is_skipped = any(it.is_about("entry.twice") and it.position == commit.position + 1 for it in following)
     return is_skipped and commit.is_about(*COMMIT_KINDS)
+
+
+def _repeats_commit(beat: Beat, previous: Beat) -> bool:
+    """Return whether the previous beat has already shown a beat's commit. One event can commit several entries."""
+    is_second = beat.is_about("entry.more") or (beat.is_about("entry.can") and previous.is_about(*COMMIT_KINDS))
+    return is_second and previous.position == beat.position
 
 
 def _not_skipped_yet(row: Row, start: Picture) -> Row:

@@ -1939,3 +1939,23 @@ def test_the_lease_is_beside_the_leader_and_not_among_the_entries() -> None:
 
 def test_the_lesson_about_a_slow_clock_changes_no_rule() -> None:
     assert at("reads", 9).play.label == ""
+
+
+def test_a_leader_does_not_wait_for_an_entry_that_the_last_picture_has_committed() -> None:
+    lesson = at("uses", 9)
+    lesson.solve()
+    show = lesson.players[0].show
+
+    assert show.beats[0].sentence == "n1 commits entries 2 and 3 together."
+    assert show.scene(1, 0).sentence == "n1 has applied entry 3 after entry 2."
+    assert show.act(1).start.bars == show.act(1).end.bars
+
+
+def test_the_captions_of_a_read_name_the_person_in_the_picture() -> None:
+    lesson = at("uses", 4)
+    lesson.solve()
+
+    assert [it.sentence for it in lesson.players[0].show.beats[:2]] == [
+        "Alice asks n1 for the value of `lock`.",
+        "n1 answers Alice: `lock` doesn't exist.",
+    ]

@@ -13,6 +13,7 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.reach import config_of, has_stopped_leading, runs
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import ClientBeat, EntryBeat, Exchange, Read, WaitingEntries
+from raftlab.scene.words import is_person
 
 if TYPE_CHECKING:
     from raftlab.core.machine import Machine
@@ -57,6 +58,8 @@ class Reads:
         text = tr("A client asks {node} for the value of `{key}`.", node=name, key=key)
         if event.reads == "serializable":
             text = tr("A client asks {node} for a local read of `{key}`.", node=name, key=key)
+        elif is_person(event.client):
+            text = tr("{person} asks {node} for the value of `{key}`.", person=event.client, node=name, key=key)
         beat = Read(
             "read.ask", *walk.now, node=name, key=key, client=event.client, words=tr("reads {key}", key=key),
             label=f"{key}?", draft=Draft(text),
@@ -188,9 +191,13 @@ class Reads:
         """Add the beat for an answer. If this situation already has the same answer, remove the read's question."""
         walk, label = self.walk, f"{key}={value}"
         text = tr("{node} answers the client: `{key}={value}`.", node=name, key=key, value=value)
+        if is_person(client):
+            text = tr("{node} answers {person}: `{key}={value}`.", node=name, person=client, key=key, value=value)
         words = tr("gets {key}={value}", key=key, value=value)
         if value is None:
             text = tr("{node} answers the client: `{key}` doesn't exist.", node=name, key=key)
+            if is_person(client):
+                text = tr("{node} answers {person}: `{key}` doesn't exist.", node=name, person=client, key=key)
             label, words = tr("no {key}", key=key), tr("has the answer")
         beat = Read(
             "read.answer", *walk.now, node=name, key=key, is_key_missing=value is None, client=client,
