@@ -55,7 +55,8 @@ def why_no_leader(
     if has_clock and (advice := equal_timeouts(starts, len(logs))):
         return [sentences(advice, tr("If your timeouts are already random, check these things:")), *items]
     starts = list(_starts_that_can_win(events, len(logs)))
-    terms, majorities = len({it.term for it in starts}), _majorities(events, len(logs), first=1)
+    terms = len({it.term for it in starts} - {0})  # The importer ignores the votes of term 0.
+    majorities = _majorities(events, len(logs), first=1)
     if has_clock and (advice := _fast_elections(starts)):
         # A test that skips time has fast elections, too. So the votes still matter if most terms have a majority.
         counting = tr("If your timers are correct, check how a candidate counts its votes.")
@@ -66,7 +67,7 @@ def why_no_leader(
     votes = [it for it in events if type(it) is e.VoteGranted]
     if not stuck and terms >= _MANY_WITHOUT_VOTES and votes and all(it.candidate == it.node for it in votes):
         start = tr(
-            "raftlab sees elections in {count} terms, but no vote for another node. "
+            "raftlab sees elections in {count} terms, but no vote for another node in these terms. "
             "If your test keeps a majority running and connected, check these things:",
             count=terms,
         )

@@ -165,3 +165,10 @@ def test_fast_elections_make_the_counting_only_a_second_cause(path):
     text = said(path, in_terms(60, starts("a", 4) + "; b term={0} vote=a ms=1"))
 
     assert "its answer. If your timers are correct, check how a candidate counts its votes." in text
+
+
+@pytest.mark.parametrize("start", ["a term=1", "a term=0"])
+def test_a_vote_in_term_0_does_not_contradict_the_sentence_about_missing_votes(path, start):
+    text = said(path, f"{start} role=candidate vote=a; b vote=a;" + in_terms(5, starts("a", 200)))
+
+    assert "elections in 5 terms, but no vote for another node in these terms." in text
