@@ -75,7 +75,9 @@ def why_no_leader(
             "If a RequestVote has a higher term, the node must first move to this term and reset its vote. "
             "Then it decides about the vote."
         )
-        return [start, higher_term, tr("Each RequestVote must reach the other nodes."), equal_log, random_timeout]
+        new_term = tr("Each RequestVote must carry the candidate's new term, not its old term.")
+        arrives = tr("Each RequestVote must reach the other nodes.")
+        return [start, new_term, higher_term, arrives, equal_log, random_timeout]
     return [sentences(stuck, tr("If your test needs a leader, check these things:")), random_timeout, *items]
 
 

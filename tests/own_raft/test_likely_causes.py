@@ -172,3 +172,24 @@ def test_a_vote_in_term_0_does_not_contradict_the_sentence_about_missing_votes(p
     text = said(path, f"{start} role=candidate vote=a; b vote=a;" + in_terms(5, starts("a", 200)))
 
     assert "elections in 5 terms, but no vote for another node in these terms." in text
+
+
+@pytest.mark.parametrize(
+    ("changes", "is_behind"),
+    [
+        ("a term=3 role=candidate vote=a; c vote=a", True),
+        ("c vote=a; a term=3 role=candidate vote=a", False),
+        ("a term=3; c vote=a", False),
+        ("a term=3; a term=4 role=candidate vote=a; c vote=a", False),
+    ],
+)
+def test_a_vote_one_term_behind_its_candidate_points_to_the_term_in_the_request(path, changes, is_behind):
+    second = "b term=2 role=candidate vote=b; a term=2 role=follower vote=none; c term=2"
+    text = said(path, f"{ELECTED}; {second}; {changes}")
+
+    assert ("a has already become a candidate in term 3. Check that RequestVote carries" in text) == is_behind
+    assert "arrived late" in text
+
+
+def test_the_list_for_missing_votes_names_the_term_in_the_request(path):
+    assert "RequestVote must carry the candidate's new term" in said(path, in_terms(5, starts("a", 200)))

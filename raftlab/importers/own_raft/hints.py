@@ -99,8 +99,15 @@ def _late_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
         "{node} votes for {vote} in term {term}, but the recording doesn't show {vote} as a candidate in this term."
     )
     advice = stored("Perhaps an old RequestVote has arrived late. Check that a node refuses requests from lower terms.")
+    earlier, next_term = takewhile(lambda it: it is not state, recording.states), state.term + 1
+    if any((it.node, it.term, it.role) == (state.vote, next_term, CANDIDATE) for it in earlier):
+        advice = stored(
+            "{vote} has already become a candidate in term {next_term}. Check that RequestVote carries the new term, "
+            "and that the voter first moves to this term. If both are correct, perhaps an old RequestVote has "
+            "arrived late. A node must refuse requests from lower terms."
+        )
     zero = [] if _kept_vote(recording, trace) else _about_zero(recording)  # We ask this question only once.
-    return _bug("late-vote", recording, trace, state, text, advice, *zero)
+    return _bug("late-vote", recording, trace, state, text, advice, *zero, next_term=next_term)
 
 
 def _about_zero(recording: Recording) -> list[str]:
