@@ -61,7 +61,7 @@ def why_no_leader(
         # A test that skips time has fast elections, too. So the votes still matter if most terms have a majority.
         counting = tr("If your timers are correct, check how a candidate counts its votes.")
         return [sentences(advice, counting if 2 * majorities > terms else "")]
-    if advice := _uncounted(majorities):
+    if advice := _uncounted(majorities, len(logs)):
         return [advice]
     stuck = stuck_candidates(events, len(logs))
     votes = [it for it in events if type(it) is e.VoteGranted]
@@ -202,7 +202,7 @@ def _last_entry(node: str, log: Log) -> str:
 
 def uncounted_votes(facts: Facts) -> str:
     """Return advice if a majority votes for one candidate in many of the terms after the last win."""
-    return _uncounted(_majorities(facts.events, len(facts.logs), facts.next_term))
+    return _uncounted(_majorities(facts.events, len(facts.logs), facts.next_term), len(facts.logs))
 
 
 def _majorities(events: Sequence[e.Event], nodes: int, first: int) -> int:
@@ -214,14 +214,17 @@ def _majorities(events: Sequence[e.Event], nodes: int, first: int) -> int:
     return len({term for (term, _), it in voters.items() if len(it) >= _rivals(nodes)})
 
 
-def _uncounted(majorities: int) -> str:
+def _uncounted(majorities: int, nodes: int) -> str:
     if majorities < _MANY_MAJORITIES:
         return ""
     return tr(
-        "In {count} terms without a winner, most of the recorded nodes vote for one candidate. If these nodes are a "
-        "majority of the voters, check that a candidate counts its own vote. Also check your formula for a majority. "
-        "If both are correct, perhaps the votes get lost or arrive too late.",
+        "In {count} terms without a winner, a candidate gets at least {votes} votes, if you count its own vote. "
+        "If {votes} votes are a majority in your cluster, check these things. When a node votes, its answer must "
+        "say yes. A candidate must not become a follower because of an answer with the same term. It must count its "
+        "own vote, and use the right formula for a majority. If all this is correct, perhaps the votes get lost or "
+        "arrive too late.",
         count=majorities,
+        votes=_rivals(nodes),
     )
 
 

@@ -1889,7 +1889,7 @@ def test_a_candidate_that_never_wins_with_a_majority_gets_advice(path, terms, vo
 
     first, *_ = told(path, recording(changes), True)
 
-    assert ("counts its own vote" in first) == has_advice
+    assert ("must count its own vote" in first) == has_advice
 
 
 @pytest.mark.parametrize(

@@ -45,7 +45,7 @@ def test_the_first_term_counts_for_equal_timeouts(path):
     [
         (
             in_terms(9, starts("a", 200) + "; b term={0} vote=a"),
-            "In 9 terms without a winner, most of the recorded nodes vote",
+            "In 9 terms without a winner, a candidate gets at least 2 votes",
         ),
         (in_terms(100, starts("a", 1)), "a starts 100 elections in only 99 ms."),
         (in_terms(60, starts("a", 4) + "; b term={0} vote=a ms=1"), "a starts 60 elections in only 295 ms."),
@@ -193,3 +193,12 @@ def test_a_vote_one_term_behind_its_candidate_points_to_the_term_in_the_request(
 
 def test_the_list_for_missing_votes_names_the_term_in_the_request(path):
     assert "RequestVote must carry the candidate's new term" in said(path, in_terms(5, starts("a", 200)))
+
+
+def test_votes_without_a_win_get_numbers_and_all_likely_causes(path):
+    path.write_text(recording(in_terms(4, starts("a", 200) + "; b term={0} vote=a; c term={0} vote=a"), "abcde"))
+
+    text = " ".join(check(path).notes)
+
+    assert "a candidate gets at least 3 votes, if you count its own vote. If 3 votes are a majority" in text
+    assert all(it in text for it in ("must say yes", "must not become a follower", "formula for a majority"))
