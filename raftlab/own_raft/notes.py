@@ -62,6 +62,10 @@ _UNCHECKED: Final = {
     ),
 }
 """The note for each false assumption."""
+_AFTER_ODD_VOTE: Final = tr(
+    "raftlab can't check the rules about majorities in this recording. A wrong vote can look like a missing line, so "
+    "check the votes first. If they are correct, check that a node records every change before it sends a message."
+)
 
 
 def notes_on(recording: Recording, trace: Imported) -> Iterator[str]:
@@ -109,7 +113,7 @@ def notes_on(recording: Recording, trace: Imported) -> Iterator[str]:
         else:
             yield sentences(text, advice, tr("See {places}.", places=bug.place))
     if is_explained:
-        yield _UNCHECKED[Assumption.EVERY_CHANGE]
+        yield _AFTER_ODD_VOTE
     if not recording.verdict.violations:
         yield from _saving_notes(recording)
         if recording.omits_before:

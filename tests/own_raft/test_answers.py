@@ -1945,7 +1945,8 @@ def test_a_kept_vote_comes_before_the_doubt_that_it_causes(path):
     hint, doubt, *_ = check(path).notes
 
     assert "its vote is still for" in hint
-    assert "doesn't show every change" in doubt
+    assert "check the votes first" in doubt
+    assert "Perhaps the recording" not in doubt
 
 
 def test_a_follower_that_changes_an_entrys_term_is_blamed_for_that_and_not_for_the_repair(path):
