@@ -173,7 +173,7 @@ def refused_votes(
 
 def _about_logs(candidate: str, voter: str, logs: Mapping[str, Log]) -> list[str]:
     """Return the advice for a voter that refuses an up-to-date log. The most likely fix comes first."""
-    equal = tr("An equal log gets the vote, so write `>=`, not `>`.")
+    equal = tr("Check that an equal log gets the vote: write `>=`, not `>`.")
     request = tr("Also check the `lastLogIndex` and `lastLogTerm` that the candidate sends.")
     own, other = logs[voter], logs[candidate]
     if not other.last_index:

@@ -1741,7 +1741,7 @@ def test_a_node_that_never_votes_for_a_good_candidate_points_to_the_log_comparis
     text = said(path, f"{ELECTED}; c term=1 vote=a; a log=11; {logs}; {elections}{later}")
 
     assert ("doesn't vote for b" in text and "RequestVote" in text) == has_advice
-    assert ("An equal log gets the vote" in text) == has_advice
+    assert ("Check that an equal log gets the vote" in text) == has_advice
     assert ("The last entry of c has term 1 and index 1." in text) == has_advice
 
 
@@ -1750,7 +1750,7 @@ def test_refused_votes_are_named_if_no_node_ever_wins(path):
     text = said(path, ";".join(term.format(it, *("ab" if it % 2 else "ba")) for it in range(1, 11)))
 
     assert "becomes the leader. In 5 terms without a winner, a is the only candidate" in text
-    assert "run.jsonl:21). Both logs are empty. An equal log gets the vote" in text
+    assert "run.jsonl:21). Both logs are empty. Check that an equal log gets the vote" in text
     assert "check the other conditions for a vote in RequestVote." in text
     assert "First compare the terms" not in text
 
