@@ -78,6 +78,7 @@ def test_a_winner_of_term_0_has_not_raised_its_term(path, later):
     text = said(path, "a role=candidate vote=a; b vote=a; a role=leader" + later)
 
     assert "a becomes the leader in term 0, but the first election must be in term 1." in text
+    assert "a is a candidate in term 0." in text
     assert "Look at the code that starts an election. The node must add 1 to its term" in text
     assert not any(it in text for it in ("0 of 3 votes", "nobody", "records the role"))
 

@@ -183,7 +183,9 @@ class Elections:
         needs = (Assumption.EVERY_CHANGE, Assumption.VOTERS, Assumption.VOTES)
         if term == 0 and not (leader.is_first or leader.restarted):  # We ignore the votes of term 0, so don't count.
             text = stored("{node} becomes the leader in term 0, but the first election must be in term 1.")
-            found.add("Candidate Term", leader.fill_in(text), in_term(old), _leads(leader))
+            is_candidate = stored("{node} is a candidate in term {term}.")
+            start = proof(old, "term", is_candidate) if old.role is CANDIDATE else in_term(old)
+            found.add("Candidate Term", leader.fill_in(text), start, _leads(leader))
         elif not found.proves_minority(self._against(leader)):
             found.doubt(Assumption.MAJORITIES, "Election Quorum", leader)
         elif leader.stays_leader and term > old.term and not leader.restarted:
