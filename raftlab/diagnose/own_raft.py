@@ -90,7 +90,11 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
 
     def at_named_line(verdict: str, advice: str) -> Diagnosis:
         """Return the advice as a finding, so that the debugger opens at its line."""
-        return _report(found("possible-bug", verdict, advice, [(named[0], describe(events[named[0]]))], named[0]))
+        # Between the events of one line, the node has a state that it never really had.
+        last, origin = named[0], timeline.origin(named[0])
+        while origin and last + 1 < len(timeline) and timeline.origin(last + 1) == origin:
+            last += 1
+        return _report(found("possible-bug", verdict, advice, [(last, describe(events[named[0]]))], last))
 
     if not timeline.postings("BecameLeader"):
         verdict = tr("raftlab finds no broken rule in this recording, but no node becomes the leader.")

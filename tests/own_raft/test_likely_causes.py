@@ -4,6 +4,7 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
+from raftlab.core.model import FOLLOWER
 from raftlab.diagnose import diagnose
 from raftlab.own_raft.answer import check
 from raftlab.own_raft.runs import Run
@@ -203,3 +204,14 @@ def test_votes_without_a_win_get_numbers_and_all_likely_causes(path):
 
     assert "a candidate gets at least 3 votes, if you count its own vote. If 3 votes are a majority" in text
     assert all(it in text for it in ("must say yes", "must not become a follower", "formula for a majority"))
+
+
+def test_the_debugger_opens_after_all_events_of_the_named_line(path):
+    turns = "a term={0} role=candidate vote=a; b term={0} role=follower vote=none; b term={1} role=candidate vote=b"
+    path.write_text(recording(";".join(turns.format(it, it + 1) for it in range(1, 11, 2))))
+    timeline = open_traces([str(path)]).timeline
+
+    (finding,) = diagnose(timeline, str(path)).findings
+
+    assert f"run.jsonl:{timeline.origin(finding.main).line})" in finding.effect
+    assert timeline.state(finding.main).nodes["b"].role is FOLLOWER
