@@ -12,7 +12,7 @@ from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
 from raftlab.diagnose.playbook import Action
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft.advice import advice_for
-from raftlab.own_raft.elections import NO_ELECTION_ADVICE, why_no_leader
+from raftlab.own_raft.elections import why_no_leader
 from raftlab.own_raft.facts import Facts
 from raftlab.own_raft.notes import perhaps_broken
 from raftlab.own_raft.rules import TEXTS_BY_RULE, texts_for
@@ -98,10 +98,7 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
 
     if not timeline.postings("BecameLeader"):
         verdict = tr("raftlab finds no broken rule in this recording, but no node becomes the leader.")
-        if not (timeline.postings("BecameCandidate") or timeline.postings("BecamePreCandidate")):
-            hint = sentences(tr("raftlab sees no node that starts an election."), NO_ELECTION_ADVICE)
-        else:
-            hint = _NEXT_ITEM.join(why_no_leader(events, logs, timeline.header.has_real_times, place))
+        hint = _NEXT_ITEM.join(why_no_leader(events, logs, timeline.header.has_real_times, place))
         hint = hint if len(logs) > 1 else ""  # The files of the other nodes can be missing.
         return at_named_line(verdict, hint) if named else Diagnosis(None, sentences(verdict, hint), hint=hint)
     facts = Facts(events, logs, timeline.header.has_real_times, place)

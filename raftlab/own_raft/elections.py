@@ -41,6 +41,8 @@ def why_no_leader(
     events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool, place: Callable[[e.Event], str]
 ) -> list[str]:
     """Return advice for a run without any leader: a paragraph, and then the items of a list, if there is one."""
+    if not any(type(it) in (e.BecameCandidate, e.BecamePreCandidate) for it in events):
+        return [sentences(tr("raftlab sees no node that starts an election."), NO_ELECTION_ADVICE)]
     if advice := refused_votes(events, logs, first=1, place=place):
         return [advice]
     random_timeout = tr("Each node must choose a new random timeout for each election.")

@@ -464,7 +464,7 @@ def test_the_answer_fits_the_state_of_the_repair(folder: str, right: str, wrong:
 
 @pytest.mark.parametrize(
     ("zone", "first_line", "right"),
-    [("Z", 1, "this at 22:49:38"), ("+0800", 1, "this at 14:49:38"), ("+0800", 90, "an error at 14:50:00")],
+    [("Z", 1, "problem at 22:49:38"), ("+0800", 1, "problem at 14:49:38"), ("+0800", 90, "an error at 14:50:00")],
 )
 def test_a_line_of_go_has_the_time_zone_of_the_file(zone: str, first_line: int, right: str, tmp_path: Path) -> None:
     lines = gzip.decompress((OUTAGES.parent / "during-repairs" / "accept-fails" / "n1.log.gz").read_bytes()).decode()

@@ -70,6 +70,10 @@ def test_elections_while_a_majority_is_down_are_no_evidence(path, ms):
     assert "If your test needs a leader" in said(path, "b down=true; c down=true;" + in_terms(70, starts("a", ms)))
 
 
+def test_repeated_lines_of_followers_are_no_election(path):
+    assert "no node that starts an election" in said(path, "a vote=none; b vote=none; c vote=none")
+
+
 def test_slow_elections_do_not_blame_the_timer(path):
     assert "elections in only" not in said(path, in_terms(100, starts("a", 200)))
 

@@ -1311,7 +1311,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Check etcd's limit for open files. If it is below 65536, raise it to 65536.
       outlasts_restart: true
       command: grep 'open files' /proc/PID/limits
-      reason: If the node is down, check a running node that has the same setup. With systemd, set `LimitNOFILE=65536` in etcd's service, and run `systemctl daemon-reload`. In a shell, run `ulimit -n 65536` before you start etcd. etcd gets the new limit only at its next start.
+      reason: If the node is down, check a running node that has the same setup. With systemd, set `LimitNOFILE=65536` in etcd's service, and run `systemctl daemon-reload`. In a shell, run `ulimit -n 65536` before you start etcd. etcd gets the new limit only at its next start. If the error ends with `in system`, raise the machine's limit `fs.file-max` instead.
     - text: "{?exits}{?!back}If {node} is still down, start it with its old data."
       purpose: start
       starts: [node]

@@ -350,7 +350,7 @@ disk-error:
     - *untimed
     - &stops-and-restarts "{node} stopped at {exits.time}, and restarted at {back.time}."
     - &stops-at-once "{?ends_at_once}{node} stopped at {exits.time}."
-    - &stops-later "{?exits}The files show this at {time}. {node} stopped at {exits.time}."
+    - &stops-later "{?exits}{node} first logged this problem at {time}, and stopped at {exits.time}."
   steps: {first: &logs-or-stops ["{?retry}{first} stops with this message: `{text}`.", *logs], last: &again-or-stops ["After a restart at {retry.time}, {last} stops again: `{last.text}`.", "{?last.fatal}{last} stops with this message: `{last.text}`.", &again "{last} logs the same problem again. The files show it at least {count} times."], new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 
 # -- identity ----------------------------------------------------------------------------------------------------
