@@ -66,7 +66,7 @@ class _WithKinds(click.Command):
     "--import-kind",
     "import_kind",
     metavar="KIND",
-    help=tr("The log format, or a YAML file with patterns. Here, `--kind` chooses events instead."),
+    help=tr("The log format, or a YAML file with patterns. Don't use `--kind` for this: it chooses events."),
 )
 @format_option
 def command(

@@ -449,7 +449,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("typo-then-stop", "n2 and n4 were down", "Find out why n4 stopped"),
         ("second-voter-and-stop", "first: If n1 is still down, start it", "First follow"),
         ("slow-disks-and-deaf-leader", "a could not hear leader b", "no trouble"),
-        ("forced-while-cut-off", "changes that you left out of `keys.sh`", "Before your repair, did a node"),
+        ("forced-while-cut-off", "If you left a change out of `keys.sh`", "Before your repair, did a node"),
         ("killed-in-turn", "n2 and n3 lose their connections to n1", "If you didn't stop n2,"),
         ("tiny-delay-then-slow-disk", "too late.  (n1.log.gz:83)", "Also found"),
         ("outage-then-restart", "Also found: Leader n2 was stopped with a signal", "Also found: n2 and n3"),

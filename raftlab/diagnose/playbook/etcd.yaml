@@ -388,12 +388,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         - &last-writes
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, repeat the writes that only the old WALs have."
-          risk: "Risk: the script can overwrite a client's new value. So keep the clients stopped until the script has finished. `writes.sh` can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first. It can even have changes that you left out of `keys.sh`: delete these lines."
+          risk: "Risk: the script can overwrite a client's new value. So keep the clients stopped until the script has finished. `writes.sh` can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first. If you left a change out of `keys.sh`, delete this change from `writes.sh`, too."
           command: |-
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
           reason: |-
-            Before your repair, did a node run with `--force-new-cluster`, or with empty, older or restored data? Then do this step once for each old directory, and begin with the original cluster's data. Otherwise do it only once, with the old directories of all nodes: `dir1 dir2 dir3`.
+            Before your repair, did a node run with `--force-new-cluster`, or with empty, older or restored data? If so, do this step once for each old directory, and begin with the original cluster's data. Otherwise do it only once, with the old directories of all nodes: `dir1 dir2 dir3`.
             Read the notes that raftlab prints: the script can skip confirmed writes. If two clusters have changed the same key, only your clients know which value is right. For Kubernetes, skip this step: raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
         - <<: *last-writes
@@ -952,7 +952,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *restore-forced
       text: "{?only_one}{?!old_side}{?!empty}{?old_needs_node}Make sure that {node} runs and still has your keys. Save one snapshot of {node} with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
     - <<: *put-keys
-      text: "{?only_one}{?!old_side}{?!empty}You have saved the data of the cluster that you gave up. Use it as OTHER_DATA, and copy its missing keys to the repaired cluster."
+      text: "{?only_one}{?!old_side}{?!empty}You have saved the data of the cluster that you gave up. Use it as OTHER_DATA. Copy the keys that the repaired cluster lacks."
     - text: "{?only_one}{?!old_side}Don't rebuild the cluster from {node}: it started without data at {empty.time}. If {node} is running, stop it. If the other nodes are down, start them with their data."
       reason: "If {node}'s earlier data still exists, keep a copy of it. Perhaps it has changes that the other nodes don't have."
     - text: "{?only_one}{?!old_side}{?empty}When the other nodes have a leader, remove {node} from their cluster. Then add {node} again. Don't use `--force-new-cluster` when you start {node}."
@@ -1193,9 +1193,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?cannot_commit}{?is_second_voter}If {first_voter} is still down, start it with its old data."
       starts: [first_voter]
     - text: "{?cannot_commit}{?is_own_url}If {node} can use {stored_url}, start it with this address."
-      reason: "Put the address into `--initial-cluster`, `--initial-advertise-peer-urls` and `--listen-peer-urls`."
+      reason: "Put the address into `--initial-cluster` and `--initial-advertise-peer-urls`. `--listen-peer-urls` needs the same port, with an IP address of the machine."
     - text: "{?cannot_commit}{?!is_own_url}Check whether {node} or another node really uses {stored_url}. If so, write `NAME={stored_url}` in {node}'s `--initial-cluster`. NAME is the node with this address. Then start {node}."
-      reason: "If this is {node}'s own address, also put it into `--initial-advertise-peer-urls` and `--listen-peer-urls`."
+      reason: "If this is {node}'s own address, also put it into `--initial-advertise-peer-urls`. `--listen-peer-urls` needs the same port, with an IP address of the machine."
     - text: "{?cannot_commit}{?!is_second_voter}If {stored_url} has a typing mistake, first start each other voter that is down. With a majority, `etcdctl member update` can correct the address. Rebuild the cluster only if you can't get a majority."
     - text: "{?cannot_commit}{?is_second_voter}If {node} still can't start, check that its `--initial-cluster` has the name and the peer URL of both nodes."
     - text: "{?cannot_commit}{?is_second_voter}If no node can ever use {stored_url}, for example because of a typing mistake, rebuild the cluster without {node}. Follow the advice under “Also found” for that."
