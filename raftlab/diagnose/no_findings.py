@@ -10,7 +10,7 @@ from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Diagnosis
 from raftlab.diagnose.history import UNNAMED, ClusterHistory, is_majority
 from raftlab.diagnose.outcome import comeback
-from raftlab.diagnose.remarks import file_remarks, last_stop, lost_connections, transfer_remark, zone_remark
+from raftlab.diagnose.remarks import file_remarks, last_stop, lost_connections, lost_nodes, transfer_remark, zone_remark
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import MOMENT, REPORT_DELAY, SLACK
 from raftlab.language import sentences, tr
@@ -170,7 +170,7 @@ def _other_events(known: Evidence) -> str:
     ]
     if broke := history.last("connection-broke"):
         check = tr("If you didn't stop {nodes}, check whether <nodes:it still runs|they still run>.")
-        parts += [lost_connections(known, broke)[0], fill(check, {"nodes": _perhaps_down(known)})]
+        parts += [lost_connections(known, broke), fill(check, {"nodes": _perhaps_down(known)})]
     return sentences(*parts)
 
 
@@ -179,7 +179,7 @@ def _perhaps_down(known: Evidence) -> list[str]:
     history = known.history
     if history.shutdown or not (broke := history.last("connection-broke")):
         return []
-    lost_us = lost_connections(known, broke)[1]
+    lost_us = lost_nodes(history, broke)
     removed = {it.node for it in history.all("removed") + history.all("removed-still-running")}
     heard = {it for it, at_us in lost_us.items() if history.first("line", it, at_us + MOMENT)}
     heard |= {it for it, at_us in lost_us.items() if history.about("connected", it, at_us)}

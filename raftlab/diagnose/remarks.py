@@ -55,7 +55,7 @@ def side_facts(known: Evidence, findings: Sequence[Finding]) -> str:
         removal = fill(tr("The new node, {node}, was removed from the cluster."), {"node": min(removed)})
     named = {*history.files, *(node for it in findings for node in it.nodes)}
     broke = history.last("connection-broke", start_us=history.end_us - LAST_MOMENT)
-    loss = lost_connections(known, broke)[0] if broke and broke.peer not in named else ""
+    loss = lost_connections(known, broke) if broke and broke.peer not in named else ""
     same_term = fill(SAME_TERM, asdict(shared)) if (shared := shared_term(history)) else ""
     stop = last_stop(known) if known.surely_missing() else ""  # Voters without log files can still be running.
     transfer = transfer_remark(known, findings[0].from_us)
@@ -112,11 +112,16 @@ def _missed_writes_warning(known: Evidence) -> str:
     return fill(text, nodes | {"time": known.time(max(behind.values())), "led": known.time(led.at_us)})
 
 
-def lost_connections(known: Evidence, last: Sign) -> tuple[str, dict[str, int]]:
-    """Return sentences about the connections that break at the end, and the time at which each node is lost."""
+def lost_nodes(history: ClusterHistory, last: Sign) -> dict[str, int]:
+    """Return the nodes whose connections break at the end, each with the time of the last break."""
+    return {it.peer: it.at_us for it in history.all("connection-broke", start_us=last.at_us - SLACK) if it.peer}
+
+
+def lost_connections(known: Evidence, last: Sign) -> str:
+    """Return sentences about the connections that break at the end."""
     signs = known.history.all("connection-broke", start_us=last.at_us - SLACK)
     text = tr("At {time}, {nodes} <nodes:loses its connection|lose their connections> to {peer}.")
-    lost = {it.peer: it.at_us for it in signs if it.peer}
+    lost = lost_nodes(known.history, last)
     groups: dict[frozenset[str], list[str]] = {}
     for peer in lost:
         groups.setdefault(frozenset(it.node for it in signs if it.peer == peer), []).append(peer)
@@ -124,7 +129,7 @@ def lost_connections(known: Evidence, last: Sign) -> tuple[str, dict[str, int]]:
         {"nodes": sorted(nodes), "peer": sorted(peers), "time": known.time(lost[peers[-1]])}
         for nodes, peers in groups.items()
     )
-    return sentences(*(fill(text, it) for it in values)), lost
+    return sentences(*(fill(text, it) for it in values))
 
 
 def transfer_remark(known: Evidence, trouble_us: int = 0) -> str:

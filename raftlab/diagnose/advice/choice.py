@@ -62,6 +62,7 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
         values |= {key: [it for it in values.get(key) or () if it not in stale] for key in _ABSENT}
         # A node that asks for votes at the end of the files is running.
         values["silent"] = [it for it in values["silent"] if it not in known.ending.searching] or values["silent"]
+        values["to_check"] = [it for it in values["silent"] if it not in values["also_down"]]
     return tuple(sorted(fitting(known, advice, values), key=lambda it: not it.repair_first))
 
 

@@ -24,7 +24,6 @@ from raftlab.diagnose.advice.starts import (
     with_split_warning,
     with_start_after_the_end,
     with_starts_for_a_majority,
-    without_second_start,
 )
 from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.evidence import Evidence
@@ -80,7 +79,7 @@ def _in_safe_order(known: Evidence, finding: Finding, findings: tuple[Finding, .
     finding = with_forced_start_warning(known, finding)
     finding = with_other_voters_first(known, finding, findings)
     finding = with_safe_stops(known, finding, findings)
-    finding = with_split_warning(known, without_second_start(finding))
+    finding = with_split_warning(known, finding)
     finding = _with_rebuild_as_last_resort(finding, findings, can_start=bool(enough_to_start(known, findings)))
     return _with_last_resort(known, finding, findings)
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from itertools import pairwise
 from typing import Final
 
 from msgspec.structs import replace
@@ -141,16 +140,6 @@ def with_safe_stops(known: Evidence, finding: Finding, findings: tuple[Finding, 
         start = _start_of(nodes)
         actions[place:] = start, *_without_copies(actions[place:], start)
     return replace(finding, do_first=tuple(actions))
-
-
-def without_second_start(finding: Finding) -> Finding:
-    """If one action starts some nodes, and the next one only checks that they run, keep the first with both risks."""
-    actions = finding.do_first
-    for place, (start, check) in enumerate(pairwise(actions)):
-        if (start.purpose, check.purpose) == ("start-if-down", "check-running") and check.mentions <= start.mentions:
-            both = replace(start, risk=sentences(start.risk, check.risk))
-            return replace(finding, do_first=(*actions[:place], both, *actions[place + 2 :]))
-    return finding
 
 
 def with_split_warning(known: Evidence, finding: Finding) -> Finding:

@@ -6,7 +6,7 @@ from typing import Final
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
-from raftlab.diagnose.history import ANY_NODE
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import (
     CLUSTER_START,
@@ -253,28 +253,42 @@ def add_return_after_restart(case: Case) -> None:
         case.marks |= {"back": follows, "restart": start}
 
 
-def add_leader_without_the_node(case: Case) -> None:
-    """Add a leader that the other nodes elect without the node, if the node still gets no answers after that.
+def add_leader_of_the_others(case: Case) -> None:
+    """Add a leader that the other nodes elect without the node, and that never goes down."""
+    win, down = _win_without_the_node(case)
+    if win and not down and win.at_us >= case.start_us:  # For an earlier win, the kind "cut-off" has the right checks.
+        case.marks["their_leader"], case.nodes = win, [case.node]
 
-    The mark is "lost_leader" if this leader goes down later, and otherwise "their_leader".
-    """
+
+def add_lost_leader_of_the_others(case: Case) -> None:
+    """Add a leader that the other nodes elect without the node's help, and that later goes down for ever."""
+    history, node = case.history, case.node
+    win, down = _win_without_the_node(case)
+    if not (win and down) or down.unseen or down.is_back:
+        return
+    if node in _followers(history, win) or history.first("voted", node, win.at_us - SLACK, win.at_us + SLACK):
+        return
+    searches = history.all("search", ANY_NODE, case.start_us, down.at_us - ELECTION_TIME)
+    case.marks["lost_leader"], case.others = win, sorted({it.node for it in searches if not it.is_back})
+
+
+def _win_without_the_node(case: Case) -> tuple[Sign | None, Sign | None]:
+    """Return another node's win after which the node still gets no answers, and the winner's next stop."""
     history, node = case.history, case.node
     win = None if case.is_back else history.last("new-leader", ANY_NODE, case.start_us - SLACK, case.end_us)
     if not win or win.node == node or history.clusters.differ(win, case.first):
-        return
+        return None, None
     down = history.first("down", win.node, win.at_us + SLACK)
-    followers = {it.node for it in history.all("follows", ANY_NODE, win.at_us - SLACK) if it.peer == win.node}
     until_us = down.at_us if down else EVER
-    has_lost = any(history.first("search", it, win.at_us + SLACK, until_us) for it in {win.node, *followers})
+    side = {win.node, *_followers(history, win)}
+    has_lost = any(history.first("search", it, win.at_us + SLACK, until_us) for it in side)
     tries = history.all("election", node, win.at_us + ELECTION_TIME, min(until_us, case.end_us))
-    if has_lost or len(tries) < OFTEN:
-        return
-    has_helped = node in followers or history.first("voted", node, win.at_us - SLACK, win.at_us + SLACK)
-    if not down and win.at_us >= case.start_us:  # For an earlier win, the kind "cut-off" has the right checks.
-        case.marks["their_leader"], case.nodes = win, [node]
-    elif down and not (down.unseen or down.is_back or has_helped):
-        searches = history.all("search", ANY_NODE, case.start_us, down.at_us - ELECTION_TIME)
-        case.marks["lost_leader"], case.others = win, sorted({it.node for it in searches if not it.is_back})
+    return (None, None) if has_lost or len(tries) < OFTEN else (win, down)
+
+
+def _followers(history: ClusterHistory, win: Sign) -> set[str]:
+    """Return the nodes that follow the winner after this win."""
+    return {it.node for it in history.all("follows", ANY_NODE, win.at_us - SLACK) if it.peer == win.node}
 
 
 def add_other_candidates(case: Case) -> None:

@@ -154,17 +154,22 @@ def _stops_at_once(case: Case) -> list[Sign]:
     """
     history = case.history
     stops = history.all("removed-still-running", ANY_NODE, case.start_us)
-    at_once = [it for it in stops if it.at_us <= case.end_us + START_TIME]
-    together = [it for it in stops if it.at_us <= stops[0].at_us + START_TIME]
-    old = set(history.voters(case.node, case.start_us - 1)) - {case.node}
-    has_restart = together and history.first("started", together[0].node, case.start_us, together[0].at_us)
-    return at_once or (together if len(old) > 1 and {it.node for it in together} == old and not has_restart else [])
+    if at_once := [it for it in stops if it.at_us <= case.end_us + START_TIME]:
+        return at_once
+    if not stops or history.first("started", stops[0].node, case.start_us, stops[0].at_us):
+        return []
+    together, old = [it for it in stops if it.at_us <= stops[0].at_us + START_TIME], _old_voters(case)
+    return together if len(old) > 1 and {it.node for it in together} == old else []
+
+
+def _old_voters(case: Case) -> set[str]:
+    """Return the other voters that the node's cluster has just before the forced start."""
+    return set(case.history.voters(case.node, case.start_us - 1)) - {case.node}
 
 
 def _stops_after_a_restart(case: Case) -> list[Sign]:
     """Return the events in which a node restarts and stops again, only because of the forced start."""
-    history = case.history
-    old = set(history.voters(case.node, case.start_us - 1)) - {case.node}
+    history, old = case.history, _old_voters(case)
     return [
         it
         for it in history.all("removed-still-running", start_us=case.start_us)
@@ -209,7 +214,7 @@ def add_leaders_after_the_forced_start(case: Case) -> None:
     elected = history.first("new-leader", case.node, case.first.at_us)
     if elected and history.voters(case.node, elected.at_us) == [case.node]:
         case.mark("elected", elected)
-        old = set(history.voters(case.node, case.start_us - 1)) - {case.node}
+        old = _old_voters(case)
         case.clusters.was_alone = bool(old) and all(never_answered(history, it) for it in old)
     if case.clusters.only_one and not _stops_at_once(case):
         case.mark("rival", old_leader_beside(history, case.node, case.start_us))

@@ -197,6 +197,8 @@ class System(Struct, frozen=True, forbid_unknown_fields=True):
 
     signs: dict[str, tuple[str, ...]] = {}
     advice: dict[str, tuple[Advice, ...]] = {}
+    groups: dict[str, tuple[Advice, ...]] = {}
+    """Only general.yaml has groups. The advice of any system can name one instead of repeating its actions."""
     programs: dict[str, str] = {}
     """Several programs can use one Raft library. Each has a pattern that finds it in a node's name or in a note."""
 
@@ -225,9 +227,9 @@ def system_of(source: str) -> System:
     name = next((file for word, file in _FILES.items() if word in source), "general")
     own, general = (_system(file) for file in (name, "general"))
     return System(
-        own.signs | {sign: texts for sign, texts in general.signs.items() if sign not in own.signs},
-        own.advice if name == "simulator" else general.advice | own.advice,
-        own.programs,
+        signs=own.signs | {sign: texts for sign, texts in general.signs.items() if sign not in own.signs},
+        advice=own.advice if name == "simulator" else general.advice | own.advice,
+        programs=own.programs,
     )
 
 
@@ -244,15 +246,18 @@ def pattern_of(text: str) -> re.Pattern[str]:
 
 def _system(name: str) -> System:
     data = _read(name)
-    for kind, items in data.get("advice", {}).items():
-        data["advice"][kind] = _flat(items)
-    return msgspec.convert(data, System)
+    advice = {kind: _flat(items) for kind, items in data.get("advice", {}).items()}
+    return msgspec.convert({**data, "advice": advice}, System)
 
 
-def _flat(items: list[Any]) -> list[Any]:
-    return [action for it in items for action in (_flat(it) if isinstance(it, list) else [it])]
+def _flat(item: Any) -> list[Any]:
+    """Return the actions in a list, in a group of general.yaml with this name, or in one action."""
+    if isinstance(item, str):
+        item = _read("general")["groups"][item]
+    return [action for it in item for action in _flat(it)] if isinstance(item, list) else [item]
 
 
+@cache
 def _read(name: str) -> Any:
     text = (files(__name__) / f"{name}.yaml").read_text("utf-8")
     return yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))

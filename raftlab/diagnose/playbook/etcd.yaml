@@ -158,7 +158,7 @@ signs:
   note: ['failed to (read|dial|write) \S+ on |rejected connection|sending buffer|raft: stopped|transfer']
   error: ['^(warning|error): (?P<start>[a-z ]*)']
 
-advice:  # A list inside a list is a group of actions that several kinds share.
+advice:  # A list inside a list is a group of actions that several kinds share. A bare name is a group of general.yaml.
   other:
     - text: Look at the state of all nodes.
       command: &status etcdctl --endpoints=EACH_NODE endpoint status -w table  # `--cluster` fails if there is no leader.
@@ -200,8 +200,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       purpose: add-node
       command: etcdctl member add {name} --peer-urls={peer_url}
       reason: "Then move {node}'s old data directory to another place, and start {node} with the settings that this command prints. If the command fails with `unhealthy cluster`, repeat it after 10 s."
-    - text: "{?back}{?has_returned}Somebody has added {node} again. Check that all nodes are healthy."
-    - text: "{?back}{?!has_returned}If {node} has joined the cluster again, keep its new data. If {node} hasn't joined and you need it, first make sure that somebody has added it again. Only then start it with an empty data directory."
+    - node-has-returned
   two-voters:
     - text: Add a new node as the third voter. Its data directory must be empty. Start it with `--initial-cluster-state=existing`.
       purpose: add-node
@@ -1419,18 +1418,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "{?cause_unknown}{?was_cut_off}Find out why {node} lost contact.", reason: *why-alone}
     - {text: "{?!cause_unknown}{?has_pre_vote}Find out why {node} started elections.", reason: *why-alone}
   log-behind:
-    - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
-      reason: &only-copy "Don't delete any data. Perhaps some entries are on only one node."
-    - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *only-copy}
-    - text: "Find out why {node}'s log was behind."
-      reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
+    - reach-newer-logs
+    - why-behind
     - {<<: *pre-vote, text: "{?raised_nodes}{?!has_pre_vote}Plan a time to turn on PreVote on all nodes. Each node needs a new flag in its settings, and then a restart."}
   rolling-restart:
     - text: "If you want etcd {version}, install it on {unchanged}, too."
       reason: The cluster uses only the features of the oldest etcd version among its nodes.
     - text: "{?!version}If clients have had trouble since these restarts, undo the change of {flags_to_undo}."
-    - text: Check whether your team planned these restarts.
-      reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
+    - were-restarts-planned
   not-listening:
     - {<<: *health, text: "{?corrected}Check that all nodes are healthy."}
     - text: "{?!corrected}{?other_port}The other nodes look for {node} at {old_address}. If this port is free on {node}'s machine, use this port in `--listen-peer-urls`. Then restart {node}."

@@ -8,6 +8,26 @@ signs:
   many-groups: ['^in another group \((?P<group>.+?)(?:; raftlab shows (?P<chosen>.+?))?\): (?!.*term:? 1\b)(?=(?:granting vote for \{[^{}]*, ?''?(?P<voted_for>[^''{}]+))?)(?P<news>.*(vote|leader).*)']
   error: ['(?P<start>error|fail|DATA RACE)']
 
+groups:  # The advice of any system can use such a group of actions by its name.
+  node-has-returned:
+    - text: "{?back}{?has_returned}Somebody has added {node} again. Check that all nodes are healthy."
+    - text: "{?back}{?!has_returned}If {node} has joined the cluster again, keep its new data. If {node} hasn't joined and you need it, first make sure that somebody has added it again. Only then start it with an empty data directory."
+  reach-newer-logs:
+    - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
+      reason: &keep-data "Don't delete any data. Perhaps some entries are on only one node."
+    - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *keep-data}
+  why-behind:
+    - text: "Find out why {node}'s log was behind."
+      reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
+  why-higher-term:
+    - text: "{?failed}Test the connection from {first} to {node}."
+      command: &connect "nc -vz {raft_host} {raft_port}"
+      reason: "Run this command on the machine of {first}. Also check the routes and the firewall."
+    - text: "Read {node}'s log file, and find out why {node} raised its term."
+  were-restarts-planned:
+    - text: Check whether your team planned these restarts.
+      reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
+
 advice:
   other: [{text: Give raftlab the log files of all nodes. Each file must include the same 5 minutes.}]
   leader-unknown: [{text: Check whether the cluster has a leader now.}]
@@ -51,8 +71,7 @@ advice:
       starts: [down]
       reason: "A restart of {node} doesn't help, because {node} is no longer a voter. If the data of {down} is lost for ever, stop all nodes, and copy their data to a safe place. Then rebuild the cluster from the voter with the newest data. This data can be newer than your backup."
     - text: "{?!back}If you still need {node}, wait until the cluster has a leader. Then add {node} again with an empty directory."
-    - text: "{?back}{?has_returned}Somebody has added {node} again. Check that all nodes are healthy."
-    - text: "{?back}{?!has_returned}If {node} has joined the cluster again, keep its new data. If {node} hasn't joined and you need it, first make sure that somebody has added it again. Only then start it with an empty data directory."
+    - node-has-returned
   repeated-transfers:
     - text: Find the script or the person that asks for these transfers. Make sure that these requests end.
     - text: "Before the next transfer, check that {peer} is running and has the leader's newest entries."
@@ -106,9 +125,7 @@ advice:
       command: etcdctl member list -w table
       reason: Other nodes use only the stored URL. If the list shows another URL, change it with `etcdctl member update`.
     - text: "If you didn't plan this stop, find out who stopped {node}: a person, systemd, or a liveness probe."
-  rolling-restart:
-    - text: Check whether your team planned these restarts.
-      reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
+  rolling-restart: [were-restarts-planned]
   paused: &paused
     - &why-paused
       text: "Find out what {all_paused} share, such as a host or its storage. Look there for a pause at {time} or earlier."
@@ -124,14 +141,11 @@ advice:
   one-way-network:
     - text: "{?has_recovered}Look for changes of the firewall or the network at {time} or shortly before."
     - {text: "{?late}Check whether {node}'s network link goes up and down.", command: "journalctl -t kernel | grep -i link", reason: "Run this command on the machine of {node}. Also check its cable and its switch."}
-    - {text: "Test the connection from {leader} to {node}.", command: &connect "nc -vz {raft_host} {raft_port}", reason: "Run this command on the machine of {leader}. Also check the routes and the firewall. `nc` sends only small packets. To test large packets (the MTU), run `ping -M do -s 1472` with the same address."}
+    - {text: "Test the connection from {leader} to {node}.", command: *connect, reason: "Run this command on the machine of {leader}. Also check the routes and the firewall. `nc` sends only small packets. To test large packets (the MTU), run `ping -M do -s 1472` with the same address."}
     - {text: "{?!leader}Test the connection from the leader to {node}.", command: *connect, reason: "Run this command on the leader. Also check the leader's routes and firewall. `nc` sends only small packets. To test large packets (the MTU), run `ping -M do -s 1472` with the same address."}
     - text: "Also give raftlab the log <missing_files:file|files> of {missing_files}. Perhaps <missing_files:it shows|they show> another cause."
   returning-node:
-    - text: "{?failed}Test the connection from {first} to {node}."
-      command: *connect
-      reason: "Run this command on the machine of {first}. Also check the routes and the firewall."
-    - text: "Read {node}'s log file, and find out why {node} raised its term."
+    - why-higher-term
     - text: "Turn on PreVote, if your system has it."
       reason: With PreVote, a node raises its term only if a majority would vote for it. So a node that is cut off doesn't raise its term. This change usually needs a restart of each node.
       risk: &restarts "Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running. Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election."
@@ -159,11 +173,12 @@ advice:
     - text: "{?!added}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
       purpose: start-if-down
       starts: [also_down]
+      risk: *keep-disks
     - text: "{?has_recovered}{?!added}Find out why {silent_up} didn't answer at {time}. Read <silent_up:its|their> log <silent_up:file|files>."
       reason: &leader-again "At {back.time}, the cluster had a leader again."
     - {text: "{?has_recovered}{?!added}{?!silent_up}Find out why {silent} <silent:was|were> down at {time}. Read <silent:its|their> log <silent:file|files>.", reason: *leader-again}
     - {text: "{?has_recovered}{?!added}{?!silent}Find out why {node} found no majority at {time}. Read the log files of the other nodes.", reason: *leader-again}
-    - {<<: *hangs, text: "{?!has_recovered}{?!added}{?!their_leader}Check that {silent} <silent:is|are> running and not paused. If a node has stopped, start it with its old data.", purpose: check-running, risk: *keep-disks}
+    - {<<: *hangs, text: "{?!has_recovered}{?!added}{?!their_leader}Check that {to_check} <to_check:is|are> running and not paused. If a node has stopped, start it with its old data.", purpose: check-running, risk: *keep-disks}
     - {text: "{?!has_recovered}{?!added}{?!silent}{?!their_leader}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader.", risk: *keep-disks}
     - {text: "Check that {silent_old_voters} <silent_old_voters:is|are> running. If a node has stopped, start it with its old data.", starts: [voters]}
     - text: "If {new_voter} has never run, start it with `--initial-cluster-state=existing`."
@@ -195,12 +210,9 @@ advice:
       reason: ADDRESS is the address of the other node. The command tests an MTU (largest packet size) of 1500 bytes. With a wrong MTU, heartbeats arrive but large entries don't.
     - *proxy
   log-behind:
-    - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
-      reason: &keep-data "Don't delete any data. Perhaps some entries are on only one node."
-    - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *keep-data}
+    - reach-newer-logs
     - {text: "{?raised_nodes}Turn on PreVote, if your system has it.", reason: "With PreVote, a node raises the term only if a majority would vote for it.", risk: *restarts}
-    - text: "Find out why {node}'s log was behind."
-      reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
+    - why-behind
   votes-refused: [{text: "Read the log files of {others} at {refusal.time}. These files can show why the candidate didn't get the votes.", reason: "A node refuses if it has already voted for another node in this term. It also refuses if the candidate's log is behind, or if the candidate's term is too low."}]
   many-elections: &check-timeouts [{text: Check that the election timeouts are random and much longer than a round trip.}]
   late-answers: *check-timeouts

@@ -49,21 +49,15 @@ advice:
     - text: "{?lacks_file}The error `no such file` can mean that the leader's snapshot is missing. Make another node the leader."
       reason: "Search your system's manual for a leadership transfer. Consul has `operator raft transfer-leader`, Nomad has `operator raft transfer-leadership`, and Vault has `operator step-down`. Old versions can lack the command."
   returning-node:
-    - text: "{?failed}Test the connection from {first} to {node}."
-      command: nc -vz {raft_host} {raft_port}
-      reason: "Run this command on the machine of {first}. Also check the routes and the firewall."
-    - text: "Read {node}'s log file, and find out why {node} raised its term."
+    - why-higher-term
     - &pre-vote
       text: Use a version of your system that has PreVote.
       reason: With PreVote, a node raises its term only if a majority would vote for it. Since version 1.7 (June 2024), the library hashicorp/raft uses PreVote by default. Search your system's release notes for `prevote` and `pre-vote`.
       risk: "Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running. Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election."
   log-behind:
-    - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
-      reason: &keep-data "Don't delete any data. Perhaps some entries are on only one node."
-    - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *keep-data}
+    - reach-newer-logs
     - {<<: *pre-vote, text: "{?raised_nodes}Use a version of your system that has PreVote."}
-    - text: "Find out why {node}'s log was behind."
-      reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
+    - why-behind
   many-elections: &timeouts
     - text: Check that the election timeout is much longer than a round trip between the nodes.
       command: ping ADDRESS

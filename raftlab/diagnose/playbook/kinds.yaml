@@ -1582,7 +1582,7 @@ no-majority:
   sign: search
   each: sign
   when: [keeps_asking, find_too_few_answers, some_hear_nothing, is_after_the_first_start, is_more_than_a_restart]
-  add: [add_other_candidates, add_time_without_any_leader, add_voter_that_never_ran, add_silent_voter, add_leader_without_the_node]
+  add: [add_other_candidates, add_time_without_any_leader, add_voter_that_never_ran, add_silent_voter, add_leader_of_the_others, add_lost_leader_of_the_others]
   unless: [node, no-majority, majority-lost, all-ended, cut, pause, rare-heartbeats, no-shared-cipher, no-shared-version]
   headline:
     - "{node} was probably cut off from the majority. {their_leader} became the leader without {node}."
