@@ -620,7 +620,10 @@ ALONE = "22 a gives-up 2; 23 a asks 3; 25 a asks 4; 27 a asks 5; 40 a asks 6"
     ("outage", "advice"),
     [
         (f"healthy; 20 c {CRC}; {ALONE}", "but b didn't answer. Check that its machine.*rebuild the cluster"),
-        (f"healthy; 20 a reads-eof c; 21 a is-refused c; {ALONE}", "If c is still down, start.*Check that b and c"),
+        (
+            f"healthy; 20 a reads-eof c; 21 a is-refused c; {ALONE}",
+            "If c is still down, start.*Check that b is running",
+        ),
         (f"healthy; 20 a reads-eof b; 21 a is-refused b; 21 c {CRC}; {ALONE}", "Also found.*Find out why b stopped"),
         (
             f"0 abcde voters 10 11 12 13 14; 1 a leads 2; 1 bcde follows a 2; 10 b stops; 20 c {CRC}; 40 a connects d",

@@ -92,7 +92,7 @@ def test_the_ending_has_no_doubt_about_writes_if_the_only_known_node_is_down() -
         ("addrepair-35", "--endpoints=http://127."),
         ("dbwait-35", "Do this first: Find the other process"),
         ("authon-35", "etcd refused clients that didn't log in."),
-        ("killfour-35", "no leader at least 4 times"),
+        ("killfour-35", "4 periods without a leader"),
         ("killfour-35", "lease grant 10 --endpoints=http://127.0.0.1:"),
         ("swap-34", "Risk: without n"),
         ("majority-35", "At 07:23:"),

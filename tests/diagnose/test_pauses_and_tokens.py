@@ -42,7 +42,7 @@ def test_each_pause_of_the_leader_counts(tmp_path: Path) -> None:
 
     remarks = diagnosed(tmp_path / "logs").remarks
 
-    assert remarks.startswith("There were at least 2 periods in which nobody could write.")
+    assert remarks.startswith("raftlab found 2 periods in which nobody could write.")
     assert "Together they lasted at least 28 s." in remarks
 
 

@@ -103,7 +103,7 @@ def test_the_repair_that_brings_back_the_majority_is_the_first_action() -> None:
 
 
 def test_a_planned_transfer_does_not_count_as_a_time_without_a_leader() -> None:
-    assert "no leader at least 3 times" in diagnosed(OUTAGES / "movethenkill-35").remarks
+    assert "3 periods without a leader" in diagnosed(OUTAGES / "movethenkill-35").remarks
 
 
 def test_after_a_swap_the_steps_begin_with_the_proof() -> None:

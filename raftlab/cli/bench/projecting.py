@@ -28,24 +28,34 @@ FILM_MS = 10_000
 
 def measure() -> Iterator[Figure]:
     """Run each measurement in a new process, so that this process never imports pygame."""
-    from raftlab.cli.output import say  # At the top, this import would make `first_frame_s` look shorter.
+    # At the top, these imports would make `first_frame_s` look shorter.
+    from statistics import median_low
+
+    from raftlab.cli.output import say
 
     size = f"{SIZE[0]}x{SIZE[1]}"
     params: dict[str, dict[str, Any]] = {
         "frame_cpu_ms": {"size": size, "nodes": NODES, "frames": "a whole story, 30 a second"},
         "film_s": {"size": size, "nodes": NODES, "seconds": FILM_MS // 1000, "frames_per_s": 30},
-        "first_frame_s": {"size": size, "scenario": "healthy-cluster", "from": "a new interpreter"},
+        "first_frame_s": {"size": size, "scenario": "healthy-cluster", "from": "a new interpreter", "median_of": 5},
     }
     if shutil.which("ffmpeg") is None and find_spec("imageio_ffmpeg") is None:
         say(tr("To measure a film, install ffmpeg, or run `pip install imageio-ffmpeg`."), err=True)
         del params["film_s"]
     for name, about in params.items():
-        code = f"from raftlab.cli.bench.projecting import {name}; print({name}())"
-        environment = {**os.environ, "SDL_VIDEODRIVER": "dummy"}
-        begin = time.perf_counter()
-        done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True, env=environment)
-        about["whole_process_s"] = time.perf_counter() - begin
-        yield f"projector.{name}", float(done.stdout.split()[-1]), name.rsplit("_", 1)[1], about
+        runs = [_in_new_process(name) for _ in range(about.get("median_of", 1))]
+        value, about["whole_process_s"] = median_low(runs)
+        about["all_runs"] = [it for it, _ in runs]
+        yield f"projector.{name}", value, name.rsplit("_", 1)[1], about
+
+
+def _in_new_process(name: str) -> tuple[float, float]:
+    """Call a function of this module in a new process. Return its result, and the seconds that the process needs."""
+    code = f"from raftlab.cli.bench.projecting import {name}; print({name}())"
+    environment = {**os.environ, "SDL_VIDEODRIVER": "dummy"}
+    begin = time.perf_counter()
+    done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True, env=environment)
+    return float(done.stdout.split()[-1]), time.perf_counter() - begin
 
 
 def seven_nodes() -> Show:

@@ -22,7 +22,7 @@ _SIGNS_TO_READ: Final = 1000
 """The first signs of a trace are enough to recognize the program that has written the files."""
 _TO_START: Final = ("new_voter", "silent_old_voters", "also_silent")
 """The advice starts or removes the nodes in these placeholders."""
-_ABSENT: Final = ("to_restart", "ended_with_error", "silent")
+_ABSENT: Final = ("to_restart", "ended_with_error", "silent", "to_check")
 
 
 def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Action, ...]:
@@ -60,9 +60,6 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
         # A node that lacks confirmed entries must not help to elect a leader. It has its own finding.
         stale = not_back_after(known.history, ("entries-missing",))
         values |= {key: [it for it in values.get(key) or () if it not in stale] for key in _ABSENT}
-        # A node that asks for votes at the end of the files is running.
-        values["silent"] = [it for it in values["silent"] if it not in known.ending.searching] or values["silent"]
-        values["to_check"] = [it for it in values["silent"] if it not in values["also_down"]]
     return tuple(sorted(fitting(known, advice, values), key=lambda it: not it.repair_first))
 
 

@@ -363,6 +363,14 @@ class RepairFacts:
         return [it for it in down if it in self._known.ending.down and it not in self._case.nodes]
 
     @property
+    def to_check(self) -> list[str]:
+        """The silent voters that can be down or paused. Another step starts the nodes in `also_down`."""
+        silent = self._case.election.silent
+        # A node that asks for votes at the end of the files is running.
+        unsure = [it for it in silent if it not in self._known.ending.searching] or silent
+        return [it for it in unsure if it not in self.also_down]
+
+    @property
     def other_voters_are_down(self) -> bool:
         """All `other_voters` are down."""
         return {*self._case.general.other_voters} <= {*self._known.ending.down}
