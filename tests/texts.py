@@ -42,7 +42,7 @@ DATA = {
     r"|(beats(_without)?|rule_beat)\.(say|why|ask|options|because|handout|frames\.label))",
     #
     # The diagnosis
-    "raftlab/diagnose/playbook/*.yaml": r"[\w-]+\.(headline|together|effect|steps\.\w+)"
+    "raftlab/diagnose/playbook/*.yaml": r"[\w-]+\.(headline|together|before|effect|steps\.\w+)"
     r"|(advice|groups)\.[\w-]+\.(text|if_certain|reason|hint|risk)",
     #
     # Real systems

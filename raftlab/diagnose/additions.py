@@ -15,6 +15,7 @@ from raftlab.diagnose.filling import fill, shown_values
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.outcome import DATA_IS_DAMAGED, DATA_IS_GONE
 from raftlab.diagnose.playbook import Action, kinds, kinds_with
+from raftlab.diagnose.values import values_of
 from raftlab.diagnose.windows import MOMENT, REPORT_DELAY, SLACK
 from raftlab.language import sentences, tr
 
@@ -260,6 +261,15 @@ def with_other_failed_starts(known: Evidence, main: Finding) -> Finding:
     waits = (fill(kinds()["already-running"].headline, {"node": it}) for it in blocked)
     headline = sentences(main.headline, fill(text, {"nodes": others}), *waits)
     return replace(main, headline=headline, in_headline=main.in_headline.union(others, blocked))
+
+
+def with_earlier_outage(known: Evidence, main: Finding) -> Finding:
+    """If the main finding is a repair or an effect of an outage, also name this outage in the headline."""
+    for case in known.outcomes:
+        kind = kinds()[case.kind]
+        if main.kind in kind.comes_before and case.start_us < main.from_us <= case.end_us + REPORT_DELAY:
+            return replace(main, headline=sentences(main.headline, fill(kind.before, values_of(known, case, ()))))
+    return main
 
 
 def with_nodes_to_start(known: Evidence, main: Finding) -> Finding:

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from raftlab.core.model import original_name
 from raftlab.diagnose.additions import (
     with_changes,
+    with_earlier_outage,
     with_lost_majority,
     with_nodes_to_start,
     with_other_failed_starts,
@@ -149,6 +150,7 @@ def _with_findings(known: Evidence, findings: tuple[Finding, ...]) -> Diagnosis:
     # The advice must be complete first: later headlines and steps name the nodes that its first action starts.
     main, *others = completed(known, findings)
     main = with_nodes_to_start(known, with_other_failed_starts(known, with_other_stop(known, main)))
+    main = with_earlier_outage(known, main)
     if all(it.slowness.only_small_delays for it in known.outcomes):
         verdict = tr("raftlab found only small delays, and no cause of an outage.")
         main = replace(main, headline=sentences(verdict, main.headline))

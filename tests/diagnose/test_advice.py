@@ -48,7 +48,7 @@ def test_a_text_names_the_data_directory_only_if_the_files_show_it(directory: st
     ("name", "words"),
     [
         ("torn-35", "First stop all nodes and clients, and copy each node's data directory"),
-        ("torn-35", "3b. If half or more of the voters can't start with their data, rebuild"),
+        ("torn-35", "3b. The data of n1 and n2 seems to be damaged or missing."),
         ("torn-35", "its Raft log on disk (the WAL), a record has an impossible length"),
         ("emptymajority-35", "7. If you haven't got a working cluster with your old keys, stop the nodes"),
         ("torn-35", "2. Data is missing on n1, too. Look for the old"),
@@ -199,7 +199,7 @@ def text_of(outage: str, folder: Path) -> str:
     ("outage", "past"),
     [
         (f"{OLD_SIDE}; {REJOINS}", "c was in its own, separate cluster"),
-        (f"{NEW_SIDE}; 70 b starts 0; 71 b follows c 3", ". Remove `--force-new-cluster`"),
+        (f"{NEW_SIDE}; 70 b starts 0; 71 b follows c 3", "first: Remove `--force-new-cluster`"),
         (f"healthy; 20 ab is-foreign-to c; {RESTARTS}", "c talked to nodes that had a different cluster ID"),
         (f"healthy; 20 b is-taken-for c; {RESTARTS}", "c's address had the ID of b"),
         (f"healthy; 20 {NO_DNS}; {RESTARTS}", "c could not look up"),

@@ -55,6 +55,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "slow-first-start", "cut-off-while-one-is-down", "cut-off-then-killed", "killed-during-starts",
 "one-link-repaired", "damaged-wal-then-port", "accept-fails", "killed-in-turn", "tiny-delay-then-slow-disk",
 "all-quotas-lowered", "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
+"forced-after-lost-disks", "power-cut-damages-two",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 "cut-off-after-the-step-down" is "cut-off-while-one-is-down", but n2's first election comes one second later.
 "slow-disks-and-deaf-leader" is made up. "second-voter-and-stop",
@@ -83,6 +84,10 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
 @pytest.mark.parametrize(
     ("folder", "right", "wrong"),
     [
+        ("forced-after-lost-disks", "lost its majority, because n2 and n3 were down", "If you didn't stop n1"),
+        ("forced-after-lost-disks", "1. Remove `--force-new-cluster`", "--last 100000"),
+        ("power-cut-damages-two", "Before that, n1, n2 and n3 crashed", "If half or more"),
+        ("wrong-user", "n3 had no permission", "could not use"),
         ("added-voter-and-stopped-leader", "n3, was stopped with a signal, so leader n2", "test the connection from"),
         ("expired-then-killed", "write. At 19:22:39, n1 and n2 work with other nodes again", "didn't answer"),
         ("expired-then-killed", "Find out why n1 and n2 stopped", "First follow the advice"),
@@ -425,7 +430,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("../outages/stopall-34/n[12]*", "Also found: n1 could not reach", "Also found: n1 and n2 were down"),
         ("last-lines-of-removal", "Somebody removed the node in n2.log.gz and", "removed c04669"),
         ("last-lines-of-damage", "Perhaps 102055d or fcee34 is the ID of n3.", "no log lines from"),
-        ("zeroed-databases", "move `member/snap` away on n1, n2 and n3.", "away on n1."),
+        ("zeroed-databases", "`member/snap` of n1, n2 and n3 to", "snap` of n1 to"),
         ("pause-then-hang", "Also found: n1 was probably paused", "first: Check whether something paused"),
         ("leader-cannot-send", "Leader n1 lost its majority", "probably paused"),
         ("accept-fails", "22:49:38  n1 logs this message: `http: Accept error: accept tcp 127.0.0.1:31520", "Perhaps"),

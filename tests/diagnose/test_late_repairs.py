@@ -124,7 +124,7 @@ def test_a_full_database_is_a_new_case_only_after_its_alarm_is_removed(is_remove
 def test_nobody_can_correct_the_address_of_the_second_voter() -> None:
     text = said(LATE / "second-voter-typo").partition("Also found")[0]
 
-    assert "rebuild the cluster without it" in text
+    assert "rebuild the cluster without n2" in text
     assert "You can't correct the address with `etcdctl member update`" in text
     assert "etcdutl snapshot restore" in text
     assert "start each other voter" not in text

@@ -49,7 +49,7 @@ def test_the_file_of_one_node_does_not_show_that_the_cluster_has_no_leader(tmp_p
 def test_a_stopped_node_with_a_good_certificate_is_started_first() -> None:
     main, *others = diagnosed(OUTAGES / "expstop-35").findings
 
-    assert main.headline == "n2's certificate or CA expired on 2026-12-29 at 07:45:11 UTC."
+    assert main.headline == "n2's peer certificate or its CA expired on 2026-12-29 at 07:45:11 UTC."
     assert main.do_first[0].text == "Start n3 with its old data."
     assert "n3 gets a signal and begins to shut down." in [it.text for it in main.steps]
     assert not any(it.is_fallback for it in main.do_first)

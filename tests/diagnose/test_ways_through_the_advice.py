@@ -197,7 +197,7 @@ def test_the_advice_checks_a_silent_process_only_once() -> None:
 
 
 def test_the_way_to_repeat_the_writes_has_its_own_line() -> None:
-    assert re.search(r"with each newer one.*\n.*\n +To run the script", answer("no-databases"))
+    assert re.search(r"with each newer one.*\n.*\n.*\n +To run the script", answer("no-databases"))
 
 
 @pytest.mark.parametrize("words", ["has been compacted", "PreVote", "lost its role", "log was behind"])
@@ -281,4 +281,4 @@ def test_a_node_without_a_database_file_gets_a_new_one_only_if_it_has_its_wal(
     fails = "; ".join(f"{20 + at} bc fails {it}" for at, it in enumerate(errors))
     write_logs(f"healthy; {fails}; 25 a gives-up 2; 30 a asks 3", tmp_path / "logs")
 
-    assert ("move `member/snap` away on b and c" in as_text(diagnosed(tmp_path / "logs"), 900)) == is_moved
+    assert ("`member/snap` of b and c" in as_text(diagnosed(tmp_path / "logs"), 900)) == is_moved

@@ -812,7 +812,7 @@ def test_a_voter_that_never_started_is_in_the_picture_the_table_and_the_reasons(
 def test_an_action_that_replaces_another_starts_with_otherwise():
     reader = dropped(*sorted((OUTAGES / "torn-35").glob("n*")))
 
-    assert "3b. If half or more of the voters can't start with their data" in texts(reader, "aside")[0]
+    assert "3b. The data of n1 and n2 seems to be damaged or missing" in texts(reader, "aside")[0]
 
 
 def test_the_list_has_no_lost_message_without_a_log_line():

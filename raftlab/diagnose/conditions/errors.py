@@ -76,6 +76,7 @@ def add_old_directory(case: Case) -> None:
     known = (case.history.last(name, case.node, end_us=case.first.at_us) for name in ("flags", "place"))
     old = next((it.logged.directory for it in known if it), "")
     case.stops.old_directory = "" if case.logged.directory in ("", old) else old
+    case.stops.is_denied = "permission denied" in case.logged.text  # not translated
     case.stops.wrong_type = bool(re.search("(is|not) a directory", case.logged.text))  # not translated
 
 

@@ -180,7 +180,7 @@ def add_reasons_of_the_stops(case: Case) -> None:
     case.stops.ended_with_error = [it.node for it in errors]
     case.stops.commanded = sorted({it.node for it in stops if it.position in history.commanded})
     others = [it for it in stops if it.position not in history.commanded]
-    case.stops.signalled = sorted({it.node for it in others if it.is_signal})
+    case.stops.signalled = sorted({it.node for it in others if it.is_signal and not _is_for_a_rebuild(case, it)})
     silent = {it.node for it in others if it.how in ("sudden", "unknown") and not _fails_to_join(history, it)}
     case.stops.ended_without_reason = sorted(silent.difference(case.stops.ended_with_error))
     away = {it.node for it in stops if not it.is_back}.difference(history.gone())
@@ -190,6 +190,14 @@ def add_reasons_of_the_stops(case: Case) -> None:
     case.stops.to_restart = sorted(away.difference(case.stops.blocked, case.stops.starting, never_joined))
     if (back := case.marks.get("back")) and history.waits_for_a_lock(back.node, back.at_us):
         case.mark("unblocked", back)
+
+
+def _is_for_a_rebuild(case: Case, down: Sign) -> bool:
+    """Return whether a node stops after the loss of the majority, and returns restored or as a forced new cluster."""
+    back = down.marks.get("back")
+    if not back or down.at_us <= case.start_us:
+        return False
+    return back.restored or bool(case.history.first("forced-new-cluster", down.node, down.at_us, back.at_us + SLACK))
 
 
 def _fails_to_join(history: ClusterHistory, down: Sign) -> bool:

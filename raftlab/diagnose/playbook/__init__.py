@@ -189,6 +189,8 @@ class Kind(Struct, frozen=True, forbid_unknown_fields=True):
     includes: str = ""
     restore_repairs: str = ""
     merges_into: str = ""
+    comes_before: tuple[str, ...] = ()
+    before: Sentences = ""
     only_restart: str = ""
 
 

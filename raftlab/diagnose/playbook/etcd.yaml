@@ -223,13 +223,15 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
         etcdctl member add NAME --peer-urls=PEER_URL
       reason: &add-one-by-one "If the list shows a node without a name, recognize it by its peer URL. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. Wait until the node runs before you add the next one."
   works-again:
+    - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
+      reason: &forces-again Also remove `ETCD_FORCE_NEW_CLUSTER` from the node's environment. With this setting, each restart removes all other nodes again. You don't need to restart the node now.
     - text: "If {still_stopped} is still down, start it with its old data."
       starts: [still_stopped]
       purpose: start-if-down
     - &health {text: Check that all nodes are healthy., command: etcdctl endpoint health --cluster}
     - text: "{?two_versions}Keep each old data directory. It can have keys that the repaired cluster lacks."
       purpose: keep-old-data
-      reason: "`raftlab etcd keys` lists these keys, and `raftlab etcd writes` lists the last writes in a WAL. See `raftlab guide real-etcd`."
+      reason: "`raftlab guide real-etcd` shows how you can find these keys, and copy them."
   undone:
     - text: Somebody has already undone the change of {undone_flags}. Check that all nodes are healthy. Do the next steps only if the trouble goes on or returns.
       command: etcdctl endpoint health --cluster
@@ -329,10 +331,10 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
   # After a crash, the database can be behind the WAL's commit index, or ahead of it. A short start repairs the first case.
   # In the second case, `--force-new-cluster` gives the added nodes different data. So we restore the database instead.
   rebuild:
-    - text: "If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
-      if_certain: "On {with_bad_database}, move `member/snap` to another place."
+    - text: "{with_bad_database} can't use <with_bad_database:its database|their databases>. If you rebuild the cluster, move the folder `member/snap` of {with_bad_database} to another place."
+      if_certain: "{with_bad_database} can't use <with_bad_database:its database|their databases>. So move the folder `member/snap` of {with_bad_database} to another place."
       wipes: true
-      reason: "At the next start, etcd makes a new database if the WAL still has all entries. This database lacks the keys of any earlier restore."
+      reason: "At the next start, etcd makes a new database if the WAL still has all entries. If somebody has ever restored this cluster from a snapshot, the new database lacks that snapshot's keys. So keep the moved folder."
     - text: "If you rebuild the cluster, bring each node's database up to date. For this, start one node at a time, and stop it after 10 s."
       if_certain: "Bring each node's database up to date. For this, start one node at a time, and stop it after 10 s."
       wipes: true
@@ -369,7 +371,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
         command: |-
           etcdctl --endpoints=CLIENT_URL snapshot save now.db
           raftlab etcd keys OTHER_DATA --not-in now.db > keys.sh
-        risk: "Risk: the script can overwrite a client's new value. So keep the clients stopped until the script has finished. `keys.sh` can also bring back keys that clients have deleted. So read it, and delete the lines that you don't want."
+        risk: "Risk: these commands make the script `keys.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also bring back keys that clients have deleted. So read it, and delete the lines that you don't want."
         reason: "Here, CLIENT_URL must belong to the repaired cluster. OTHER_DATA is a backup, a snapshot or an old data directory. To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex keys.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`."
       - &repeat-writes  # These writes can be newer than the copied keys, so they come later.
         - &newer-writes
@@ -379,15 +381,16 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
           command: |-
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
-          risk: "Risk: the script can overwrite a client's new value. So keep the clients stopped until the script has finished. `writes.sh` can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
+          risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            Here, DB is the file from which you have restored. Name one old directory of each node, even a damaged one. With three nodes, write `dir1 dir2 dir3` for OLD_DIR. If a node has several old directories, use its oldest one. Then repeat this step with each newer one.
+            For OLD_DIR, name one directory of each node, even a damaged one: `dir1 dir2 dir3`. If a node has run with several directories, begin with the oldest one. Then repeat this step with each newer one.
+            Here, DB is the file from which you have restored.
             Read the notes that raftlab prints: the script can skip confirmed writes. For Kubernetes, skip this step: raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
         - &last-writes
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, repeat the writes that only the old WALs have."
-          risk: "Risk: the script can overwrite a client's new value. So keep the clients stopped until the script has finished. `writes.sh` can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first. If you left a change out of `keys.sh`, delete this change from `writes.sh`, too."
+          risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first. If you left a change out of `keys.sh`, delete this change from `writes.sh`, too."
           command: |-
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
@@ -542,9 +545,11 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       - <<: *before-rebuild
         text: "{?can_need_rebuild}Rebuild the cluster: without {too_damaged}, too few voters can start. First stop all nodes and clients, and copy each node's data directory."
         begins_certain_rebuild: true
-        reason: "Also copy the data of damaged or removed nodes. They can have the newest keys.\nRun `journalctl -k` on the <too_damaged:machine|machines> of {too_damaged}. If it shows disk errors, use another disk for the copy and for the restore."
+        reason: "Also copy the data of damaged or removed nodes. They can have the newest keys.\nRun `journalctl -t kernel` on the <too_damaged:machine|machines> of {too_damaged}. If it shows disk errors, use another disk for the copy and for the restore."
       - <<: *before-rebuild
-        text: "{?can_need_rebuild}{?!too_damaged}If half or more of the voters can't start with their data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+        text: "{?can_need_rebuild}{?!too_damaged}The data of {without_good_data} seems to be damaged or missing. Without this data, there is no majority. So unless you find the data intact, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+      - <<: *before-rebuild
+        text: "{?can_need_rebuild}{?!without_good_data}If half or more of the voters can't start with their data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       - text: "{?enough}{?!is_needed}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
         purpose: start-if-down
         starts: [also_down]
@@ -622,7 +627,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
         text: "{?is_damaged_alone}If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver."
     - text: "{?!wal}After the repair, check that your newest keys exist. Also check the oldest keys that no client has changed."
       reason: A database that etcd has made from its WAL can lack the keys of an earlier restore. If keys are missing, `raftlab etcd keys` can copy them from a backup.
-    - text: "{?!checks_disks_first}Run `journalctl -k` on the <together:machine|machines> of {together}, and look for disk errors."
+    - text: "{?!checks_disks_first}Run `journalctl -t kernel` on the <together:machine|machines> of {together}, and look for disk errors."
       reason: "{?behind}Find out whether a person or a cleanup job deleted or replaced `member/snap/db`. Otherwise this can happen again."
   spare-file-gone:
     - text: "{?!back}Check that {node} still has its `.wal` files. If they are there, start {node} with its old data."
@@ -695,7 +700,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - *copy
     - text: "If somebody has just moved or copied {node}'s data to its current place, check whether the original is complete. If so, start {node} with the original."
       risk: "Risk: with an older copy, a node forgets entries and votes. So don't use an older copy."
-      reason: If the node has worked since the move or the copy, the original is too old. If all nodes work again, skip the next steps.
+      reason: If the node has worked since the move or the copy, the original is too old. It is also too old if you have rebuilt the cluster. If all nodes work after this step, the repair is done.
     # The database can be good, and no other node has its keys.
     - text: "{?is_damaged_alone}If {node} is still down, start it once more. If it works now, skip the next steps."
     - *repair
@@ -909,7 +914,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - text: "{?only_one}{?forced_out}Keep the data of {old_nodes}, even if etcd tells you to delete this data. Stop the clients until you have finished the repair."
       reason: "The data of {old_nodes} can contain changes that {node} doesn't have."
     - text: "{?only_one}{?all_gone}{?!empty}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
-      reason: &forces-again Also remove `ETCD_FORCE_NEW_CLUSTER` from the node's environment. With this setting, each restart removes all other nodes again. You don't need to restart the node now.
+      reason: *forces-again
     - text: "{?only_one}{?!forced_out}{?!old_side}{?!empty}Stop the clients until you have finished the repair. Keep the data of all nodes, even if etcd tells you to delete it."
       reason: If both clusters accept requests, their data becomes more and more different.
     - text: "{?only_one}{?!all_gone}{?!empty}Remove `--force-new-cluster` from {node}'s flags."
@@ -979,9 +984,10 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
         Read the notes that raftlab prints: the script can skip confirmed writes. If two clusters have changed the same key, only your clients know which value is right. For Kubernetes, skip this step: raftlab can't repeat its transactions.
         To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
     - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later."
-      reason: When {node} formed its own cluster, it had only its own data. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes. To find them, run `raftlab etcd writes . --last 100000` in each data directory and each copy.
-    - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
-      reason: *forces-again
+      reason: When {node} formed its own cluster, it had only its own data. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes. These commands only list the missing writes. Run the second one for each data directory and each copy.
+      command: |-
+        etcdctl --endpoints=CLIENT_URL snapshot save now.db
+        raftlab etcd writes OLD_DIR --not-in now.db
     - {<<: *same-hashes, text: "{?!was_alone}After the repair, check that all nodes have the same hash. Stop the clients for this check."}
   certificate-expired:
     - text: Find each expired certificate with the command below, and replace it. Don't restart a running node until you have done this.
@@ -1286,7 +1292,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       text: "{?!back}{?!was_only_voter}If the earlier steps have failed, and there is still no leader after 5 minutes, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       reason: Leave the added node out of the new cluster.
     # The node has run without a majority, so it has had time to store each confirmed write in its database.
-    - text: "{?!back}{?was_only_voter}If {new_voter} can't join at that address, rebuild the cluster without it. First stop {node} and the clients, and copy {node}'s data directory."
+    - text: "{?!back}{?was_only_voter}If {new_voter} can't join at that address, rebuild the cluster without {new_voter}. First stop {node} and the clients, and copy {node}'s data directory."
       wipes: true
       purpose: prepare-restore
       command: cp -a DATA_DIR BACKUP_DIR

@@ -129,7 +129,7 @@ advice:
   paused: &paused
     - &why-paused
       text: "Find out what {all_paused} share, such as a host or its storage. Look there for a pause at {time} or earlier."
-      command: journalctl -k
+      command: journalctl -t kernel
       reason: Common causes are memory swapping, a very low CPU limit, and the signal STOP. A migration or snapshot of the virtual machine also pauses each node on it.
     - {<<: *why-paused, text: "{?!all_paused}Check whether something paused {node}'s process or machine at {time} or earlier."}
   silent-leader: [&hangs {text: "Check that {node}'s machine and its process are running.", command: "ps -eo pid,stat,comm", reason: "The column `STAT` shows the state of each process. `T` means that the process is paused. To continue it, run `kill -CONT` with its process ID. `D` usually means that the process is waiting for a disk."}]

@@ -18,6 +18,7 @@
 # includes: If this kind is the main finding, a case of the included kind about the same nodes gets no finding.
 # restore_repairs: If this kind is the main finding, its restore also repairs the named kind. That kind then gets no advice of its own.
 # merges_into: Several such cases in a row become one case of the named kind (cases/merging.py).
+# comes_before: If a case of this kind leads into a main finding of a named kind, the headline gets the sentence `before`.
 # symptom:  This kind names no cause, so the first advice is to check a recent change (changes.py).
 # minor:    Unless the leader changes, such a case comes last, and explains no serious trouble of other nodes.
 # until:    This trouble goes on until somebody repairs it. `works-again`: it has ended when its nodes restart and work with
@@ -232,7 +233,7 @@ old-data:
     - "{node} stopped: entries were missing from its log."
   together: "{nodes} stopped: entries were missing from their logs."
   effect:
-    - "{?start.restored}{node} logged an error at {first.time}. You can restore only a whole cluster. A restore can't repair a single node."
+    - "{?start.restored}{node} logged an error at {first.time}. A restore works only for all nodes together, so it couldn't repair {node} alone."
     - "{node} logged an error at {first.time}. Perhaps its data was an old copy, or its disk lost the last writes."
   steps:
     first: ["{node} had confirmed entry {had}. Now its log ends at entry {has}, so {node} stops.", "{node} logs this message: `{text}`."]
@@ -491,8 +492,8 @@ certificate-expired:
   until: works-again
   about: peer
   add: [add_rejected_connections]
-  headline: ["{node}'s certificate or CA expired on {date} at {expiry} UTC.", "{node}'s certificate or CA expired on {date}."]
-  together: ["{nodes} had certificates or CAs that expired on {date}. The first one expired at {first_expiry} UTC.", "{nodes} had certificates or CAs that expired on {date}."]
+  headline: ["{node}'s peer certificate or its CA expired on {date} at {expiry} UTC.", "{node}'s peer certificate or its CA expired on {date}."]
+  together: ["{nodes} had peer certificates or CAs that expired on {date}. The first one expired at {first_expiry} UTC.", "{nodes} had peer certificates or CAs that expired on {date}."]
   effect: &refuse
     - "{?is_shut_out}{node} is cut off from the other nodes."
     - "{?start}A node logs the error at {time}."
@@ -871,8 +872,8 @@ memory-fault:
 no-access:
   add: [add_old_directory]
   until: works-again
-  headline: "{node} could not use its data directory."
-  together: "{nodes} could not use their data directories."
+  headline: ["{?is_denied}{node} had no permission to use its data directory, or a file in it.", "{node} could not use its data directory."]
+  together: ["{?is_denied}{nodes} had no permission to use their data directories, or files in them.", "{nodes} could not use their data directories."]
   effect: *start-fails
   steps: *fatal-steps
 aborted:
@@ -998,7 +999,7 @@ restored:
   when: [find_restored_nodes]
   headline: "{nodes} started from a restored snapshot."
   effect: "At {time}, {first} starts with restored data. A restored node doesn't have the changes that were made after the snapshot."
-  steps: {first: "{first} starts with the data of the snapshot.", last_restored: "{last_restored} starts from a restored snapshot."}
+  steps: {first: ["{?several_nodes}{first} is the first node that starts from a restored snapshot.", "{first} starts from a restored snapshot."], last_restored: "{last_restored} starts from a restored snapshot."}
 
 # -- broken rules ------------------------------------------------------------------------------------------------
 broken-rule:
@@ -1027,6 +1028,8 @@ all-ended:
   when: [find_crash_of_all]
   add: [add_last_line, add_new_peer_urls]
   unless: [all-ended, empty-majority]
+  comes_before: [restored, forced-new-cluster, damaged-files, memory-fault]
+  before: "Before that, {nodes} crashed or were killed."
   headline:
     - "{nodes} crashed or were killed while {down_earlier} <down_earlier:was|were> already down. So the whole cluster was down."
     - "{nodes} crashed or were killed. Then {moved} restarted with <moved:a new peer URL|new peer URLs>."
@@ -1051,6 +1054,10 @@ majority-lost:
   when: [find_time_without_majority]
   add: [add_reasons_of_the_stops, add_the_remaining_nodes]
   unless: [majority-lost, all-ended, empty-majority, wrong-id]
+  comes_before: [restored, forced-new-cluster]
+  before:  # If signals have stopped all nodes, these stops were probably a part of the repair.
+    - "{?ended_without_reason}Before that, the cluster had lost its majority, because {down_first} <down_first:was|were> down."
+    - "{?ended_with_error}Before that, the cluster had lost its majority, because {down_first} <down_first:was|were> down."
   headline:
     - "{down_first} <down_first:was|were> down, so the cluster lost its majority. The <learners:learner|learners> {learners} had no vote."
     - "{removed} was removed and {down_first} <down_first:was|were> down, so the cluster lost its majority."

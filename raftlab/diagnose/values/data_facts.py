@@ -128,6 +128,12 @@ class DataFacts:
         return [] if is_majority({*self._voters} - damaged, self._voters) else sorted(damaged & {*self._voters})
 
     @property
+    def without_good_data(self) -> list[str]:
+        """The voters whose data seems to be damaged or missing, if the other voters are no majority."""
+        bad = self._bad.intersection(self._voters)
+        return [] if is_majority({*self._voters} - bad, self._voters) else sorted(bad)
+
+    @property
     def checks_disks_first(self) -> bool:
         """The advice rebuilds the cluster without the nodes in `too_damaged`, and checks their disks first."""
         return self.can_need_rebuild and bool(self.too_damaged)

@@ -54,7 +54,7 @@ evenold-35:
 - n2 and n3 started without their data and formed a new, empty cluster.
 exp-35:
 - "n3's certificate was not yet valid (start date: 2026-12-22)."
-- n3's certificate or CA expired on 2026-12-07.
+- n3's peer certificate or its CA expired on 2026-12-07.
 flag-34:
 - 'n3 could not start because of a setting: `--election-timeout[100ms] should be at least as 5 times as --heartbeat-interval[100ms]`.'
 flags-35:
