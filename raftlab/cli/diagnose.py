@@ -7,7 +7,6 @@ import sys
 from typing import Any
 
 import click
-from msgspec.structs import replace
 
 from raftlab.cli.errors import with_verdict
 from raftlab.cli.help import examples
@@ -16,6 +15,7 @@ from raftlab.cli.output import json_time, open_to_read, print_json, say
 from raftlab.core.errors import SeveralClustersError, TraceError
 from raftlab.language import listed, sentences, shown, tr
 lazy from raftlab.diagnose import Finding, as_markdown, as_text, diagnose, diagnose_clusters
+lazy from raftlab.diagnose.own_raft import diagnose_recording
 lazy from raftlab.diagnose.playbook import Action
 lazy from raftlab.diagnose.rendering import with_short_rebuild
 lazy from raftlab.importers.imported import skipped_lines
@@ -59,7 +59,10 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
     try:
         opened = open_to_read(traces, kind, form)
         _mention_unread(opened)
-        found = diagnose(opened.timeline, traces[0], opened.broken)
+        if opened.timeline.header.is_own_raft:
+            found = diagnose_recording(opened.timeline, traces[0], _used_lines(opened))
+        else:
+            found = diagnose(opened.timeline, traces[0], opened.broken)
     except SeveralClustersError as error:
         try:
             clusters = {name: open_to_read(files, kind, form) for name, files in error.clusters.items()}
@@ -67,9 +70,6 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
             raise error from None
         opened = next(iter(clusters.values()))
         found = diagnose_clusters({name: it.timeline for name, it in clusters.items()})
-    if opened.timeline.header.is_own_raft and (used := _used_lines(opened)):
-        has_list = "\n" in found.headline
-        found = replace(found, headline=f"{found.headline}\n\n{used}" if has_list else sentences(found.headline, used))
     if form == "text" and not all_steps:
         found = with_short_rebuild(found)
     if form == "json":

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Final
+from functools import partial
 
 from raftlab.core.events import Event, InvariantBroken
 from raftlab.core.model import CRASHED, LEADER, UNKNOWN
@@ -15,51 +15,30 @@ from raftlab.own_raft.advice import advice_for
 from raftlab.own_raft.elections import why_no_leader
 from raftlab.own_raft.facts import Facts
 from raftlab.own_raft.notes import perhaps_broken
+from raftlab.own_raft.paragraph import Paragraph
 from raftlab.own_raft.rules import TEXTS_BY_RULE, texts_for
 from raftlab.trace import Timeline
 from raftlab.view.describe import describe
 
-_NEXT_ITEM: Final = "\n- "
-"""This text comes before each item of a list. Markdown knows this form, too."""
 
+def diagnose_recording(timeline: Timeline, name: str, last_words: str = "") -> Diagnosis:
+    """Report the first broken rule. If no rule is broken, report the hints that name a line.
 
-def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
-    """Report the first broken rule. If no rule is broken, report the hints that name a line."""
+    An answer without a finding ends with `last_words`.
+    """
 
-    def found(
-        kind: str, headline: str, effect: str, proofs: Sequence[tuple[int, str]], main: int, *actions: Action
-    ) -> Finding:
-        steps = tuple(_step(timeline, name, *it) for it in proofs)
-        nodes = tuple(sorted({node for it in steps if (node := timeline.event(it.event).node)}))
-        return Finding(kind, headline, effect, nodes, steps[0].at_us, steps[-1].at_us, steps, main, actions)
+    def only_text(text: str, items: tuple[str, ...] = (), healthy: bool | None = None, hint: str = "") -> Diagnosis:
+        parts = (_markdown(Paragraph(text, items)), last_words) if items else (sentences(text, last_words),)
+        return Diagnosis(healthy, "\n\n".join(filter(None, parts)), hint=hint)
 
-    for position in timeline.postings("InvariantBroken"):
-        event = timeline.event(position)
-        if isinstance(event, InvariantBroken) and event.proofs and event.invariant in TEXTS_BY_RULE:
-            node = timeline.state(position).nodes.get(event.node or "")
-            term, role = (node.current_term, node.role) if node else (UNKNOWN, UNKNOWN)
-            events = list(timeline.events(0, len(timeline)))
-            rule = texts_for(event, term, is_leader=role is LEADER, log=node.log if node else None, events=events)
-            name_of_rule = shown(event.invariant)
-            effect = tr("The rule {invariant} says: {sentence}", invariant=name_of_rule, sentence=rule.sentence)
-            actions = Action(rule.look_at, reason=rule.advice), *map(Action, rule.otherwise + rule.checklist)
-            return _report(found("broken-rule", _sentence(event.text), effect, event.proofs, position, *actions))
-    for position in timeline.postings("InvariantBroken"):
-        if isinstance(event := timeline.event(position), InvariantBroken) and event.invariant == "Linearizability":
-            effect = tr("The checker Porcupine can't put the requests in an order that explains all answers.")
-            reason = tr(
-                "A node must apply the client's entry before it answers. Check that no other entry has taken this "
-                "index. A node must apply a repeated request only once."
-            )
-            action = Action(tr("Look at the code that answers clients."), reason=reason)
-            proofs = [(position, _sentence(event.text))]
-            headline = tr("The answers to the clients contradict each other.")
-            return _report(found("broken-rule", headline, effect, proofs, position, action))
+    if broken := _broken_rule(timeline, name):
+        return _report(broken)
+    found = partial(_finding, timeline, name)
     if not timeline.header.nodes:
-        return Diagnosis(None, tr("To see the states of the nodes, also give raftlab the recording of the same run."))
+        return only_text(tr("To see the states of the nodes, also give raftlab the recording of the same run."))
     if timeline.header.hints is None:
         text = tr("This trace shows no broken rule, but it comes from an older version of raftlab.")
-        return Diagnosis(None, sentences(text, tr("To look for possible bugs, import the recording again.")))
+        return only_text(sentences(text, tr("To look for possible bugs, import the recording again.")))
     findings = []
     for it in timeline.header.hints:
         if not all(0 <= at < len(timeline) for at in (it.event, *dict(it.proofs))):
@@ -75,7 +54,7 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         return _report(*findings)
     if doubt := timeline.header.doubt:
         reason = tr("To see why raftlab isn't sure, run `raftlab check` on the recording.")
-        return Diagnosis(None, sentences(perhaps_broken(doubt), reason))
+        return only_text(sentences(perhaps_broken(doubt), reason))
     nodes = timeline.state(len(timeline) - 1).nodes
     logs = {name: it.log for name, it in nodes.items()}
     last = {name: it.committed_at_crash if it.status is CRASHED else it.commit_index for name, it in nodes.items()}
@@ -98,24 +77,68 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
 
     if not timeline.postings("BecameLeader"):
         verdict = tr("raftlab finds no broken rule in this recording, but no node becomes the leader.")
-        hint = _NEXT_ITEM.join(why_no_leader(events, logs, timeline.header.has_real_times, place))
-        hint = hint if len(logs) > 1 else ""  # The files of the other nodes can be missing.
-        return at_named_line(verdict, hint) if named else Diagnosis(None, sentences(verdict, hint), hint=hint)
+        why = why_no_leader(events, logs, timeline.header.has_real_times, place)
+        if len(logs) < 2:  # The files of the other nodes can be missing.
+            return only_text(verdict)
+        if named:
+            return at_named_line(verdict, why.text)
+        return only_text(sentences(verdict, why.text), why.items, hint=_markdown(why))
     facts = Facts(events, logs, timeline.header.has_real_times, place)
     advice = advice_for(facts)
     hint, guess = advice.before_facts(has_failed=None), advice.after_facts(has_failed=None)
-    ends = (
+    ends = tuple(
         tr("{node} ends with commit index {commit} and last log index {index}.", node=node, commit=commit, index=index)
         for node, commit, index in facts.end_table(commits)
     )
     verdict = tr("raftlab finds no broken rule in this recording.")
     if named:
         return at_named_line(verdict, sentences(hint, facts.summary()))
-    return Diagnosis(True, _NEXT_ITEM.join([sentences(verdict, hint, facts.summary(), guess), *ends]), hint=hint)
+    return only_text(sentences(verdict, hint, facts.summary(), guess), ends, healthy=True, hint=hint)
+
+
+def _broken_rule(timeline: Timeline, name: str) -> Finding | None:
+    """Return the first broken rule of Raft, or else contradicting answers to clients, or None."""
+    found = partial(_finding, timeline, name)
+    for position in timeline.postings("InvariantBroken"):
+        event = timeline.event(position)
+        if isinstance(event, InvariantBroken) and event.proofs and event.invariant in TEXTS_BY_RULE:
+            node = timeline.state(position).nodes.get(event.node or "")
+            term, role = (node.current_term, node.role) if node else (UNKNOWN, UNKNOWN)
+            events = list(timeline.events(0, len(timeline)))
+            rule = texts_for(event, term, is_leader=role is LEADER, log=node.log if node else None, events=events)
+            name_of_rule = shown(event.invariant)
+            effect = tr("The rule {invariant} says: {sentence}", invariant=name_of_rule, sentence=rule.sentence)
+            actions = Action(rule.look_at, reason=rule.advice), *map(Action, rule.otherwise + rule.checklist)
+            return found("broken-rule", _sentence(event.text), effect, event.proofs, position, *actions)
+    for position in timeline.postings("InvariantBroken"):
+        if isinstance(event := timeline.event(position), InvariantBroken) and event.invariant == "Linearizability":
+            effect = tr("The checker Porcupine can't put the requests in an order that explains all answers.")
+            reason = tr(
+                "A node must apply the client's entry before it answers. Check that no other entry has taken this "
+                "index. A node must apply a repeated request only once."
+            )
+            action = Action(tr("Look at the code that answers clients."), reason=reason)
+            proofs = [(position, _sentence(event.text))]
+            headline = tr("The answers to the clients contradict each other.")
+            return found("broken-rule", headline, effect, proofs, position, action)
+    return None
+
+
+def _finding(
+    timeline: Timeline, name: str, kind: str, headline: str, effect: str, proofs: Sequence[tuple[int, str]], main: int,
+    *actions: Action,
+) -> Finding:  # fmt: skip
+    steps = tuple(_step(timeline, name, *it) for it in proofs)
+    nodes = tuple(sorted({node for it in steps if (node := timeline.event(it.event).node)}))
+    return Finding(kind, headline, effect, nodes, steps[0].at_us, steps[-1].at_us, steps, main, actions)
 
 
 def _report(*findings: Finding) -> Diagnosis:
     return Diagnosis(False, findings[0].headline, findings)
+
+
+def _markdown(paragraph: Paragraph) -> str:
+    return "\n".join(paragraph.lines("-"))
 
 
 def _sentence(text: str) -> str:

@@ -25,6 +25,7 @@ from raftlab.own_raft.advice import Advice, advice_for
 from raftlab.own_raft.elections import NO_ELECTION_ADVICE
 from raftlab.own_raft.facts import Facts, Table, conflict
 from raftlab.own_raft.notes import notes_on, only_lacks_leader
+from raftlab.own_raft.paragraph import Paragraph
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
 
@@ -63,7 +64,7 @@ class Answer(Struct, frozen=True):
     events: int
     nodes: tuple[str, ...]
     broken: tuple[Finding, ...]
-    notes: tuple[str, ...]
+    notes: tuple[Paragraph, ...]
     clusters: int = 1
     facts: str = ""
     end_table: Table = ()  # This table belongs to `facts`.
@@ -93,16 +94,18 @@ class Answer(Struct, frozen=True):
         """
         return replace(self, broken=()) if [it.may_be_unfinished for it in self.broken] == [True] else self
 
-    def paragraphs(self, *, with_facts: bool, has_failed: bool | None = False) -> tuple[list[str], list[str]]:
+    def paragraphs(
+        self, *, with_facts: bool, has_failed: bool | None = False
+    ) -> tuple[list[Paragraph], list[Paragraph]]:
         """Return the main paragraphs, and the remarks that follow them. After a broken rule, all are remarks.
 
         `has_failed` is None if the test's result is unknown.
         """
         before, after = self.advice.before_facts(has_failed), self.advice.after_facts(has_failed)
-        facts = (before, self.facts, after) if with_facts else ()
+        facts = [Paragraph(it) for it in (before, self.facts, after) if it and with_facts]
         if self.is_undecided or self.hints or (self.clusters > 1 and not self.broken):
-            return list(self.notes), list(filter(None, facts))
-        texts = [*filter(None, facts), *self.notes]
+            return list(self.notes), facts
+        texts = [*facts, *self.notes]
         return ([], texts) if self.broken else (texts[:1], texts[1:])
 
     def as_json(self) -> dict[str, Any]:
@@ -125,7 +128,9 @@ def check(*paths: Path | str) -> Answer:
     broken = tuple(_findings(recording, trace))
     states, start_us = recording.states, recording.states[0].at_us
     has_only_starts, hints = recording.has_only_starts(), () if broken else trace.hints
-    notes = [_ONLY_STARTS] if has_only_starts else list(notes_on(recording, trace))
+    notes: list[str | Paragraph] = [_ONLY_STARTS] if has_only_starts else list(notes_on(recording, trace))
+    if recording.cut_short:
+        notes.insert(0, shown(recording.cut_short))
     logs = {it.node: it.log for it in states}
     commits = {it.node: it.commit for it in states if not it.dead}
     has_leader = any(type(it) is BecameLeader for it in trace.events)
@@ -142,7 +147,7 @@ def check(*paths: Path | str) -> Answer:
         events=len(trace.events),
         nodes=recording.nodes,
         broken=broken,
-        notes=(shown(recording.cut_short), *notes) if recording.cut_short else tuple(notes),
+        notes=tuple(map(Paragraph.of, notes)),
         clusters=recording.clusters,
         facts=summary,
         end_table=facts.end_table(commits) if facts else (),

@@ -12,6 +12,7 @@ from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
 from raftlab.core.quorum import majority
 from raftlab.language import listed, sentences, tr
+from raftlab.own_raft.paragraph import Paragraph
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -39,32 +40,32 @@ _ROLE_CHANGES: Final = (e.BecameFollower, e.BecamePreCandidate, e.BecameCandidat
 
 def why_no_leader(
     events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool, place: Callable[[e.Event], str]
-) -> list[str]:
-    """Return advice for a run without any leader: a paragraph, and then the items of a list, if there is one."""
+) -> Paragraph:
+    """Return advice for a run without any leader."""
     if not any(type(it) in (e.BecameCandidate, e.BecamePreCandidate) for it in events):
-        return [sentences(tr("raftlab sees no node that starts an election."), NO_ELECTION_ADVICE)]
+        return Paragraph(sentences(tr("raftlab sees no node that starts an election."), NO_ELECTION_ADVICE))
     if advice := refused_votes(events, logs, first=1, place=place):
-        return [advice]
+        return Paragraph(advice)
     random_timeout = tr("Each node must choose a new random timeout for each election.")
     equal_log = tr("A voter must accept an equal log as up to date: compare the last indexes with `>=`, not `>`.")
-    items = [
+    items = (
         tr("A node must reset its vote when it sees a higher term."),
         tr("A candidate must count its own vote."),
         tr("When a candidate's timer runs out, it must start an election in a new term."),
         equal_log,
-    ]
+    )
     starts = [it for it in events if type(it) is e.BecameCandidate]
     if has_clock and (advice := equal_timeouts(starts, len(logs))):
-        return [sentences(advice, tr("If your timeouts are already random, check these things:")), *items]
+        return Paragraph(sentences(advice, tr("If your timeouts are already random, check these things:")), items)
     starts = list(_starts_that_can_win(events, len(logs)))
     terms = len({it.term for it in starts} - {0})  # The importer ignores the votes of term 0.
     majorities = _majorities(events, len(logs), first=1)
     if has_clock and (advice := _fast_elections(starts)):
         # A test that skips time has fast elections, too. So the votes still matter if most terms have a majority.
         counting = tr("If your timers are correct, check how a candidate counts its votes.")
-        return [sentences(advice, counting if 2 * majorities > terms else "")]
+        return Paragraph(sentences(advice, counting if 2 * majorities > terms else ""))
     if advice := _uncounted(majorities, len(logs)):
-        return [advice]
+        return Paragraph(advice)
     stuck = stuck_candidates(events, len(logs))
     votes = [it for it in events if type(it) is e.VoteGranted]
     if not stuck and terms >= _MANY_WITHOUT_VOTES and votes and all(it.candidate == it.node for it in votes):
@@ -79,8 +80,8 @@ def why_no_leader(
         )
         new_term = tr("Each RequestVote must carry the candidate's new term, not its old term.")
         arrives = tr("Each RequestVote must reach the other nodes.")
-        return [start, new_term, higher_term, arrives, equal_log, random_timeout]
-    return [sentences(stuck, tr("If your test needs a leader, check these things:")), random_timeout, *items]
+        return Paragraph(start, (new_term, higher_term, arrives, equal_log, random_timeout))
+    return Paragraph(sentences(stuck, tr("If your test needs a leader, check these things:")), (random_timeout, *items))
 
 
 def _starts_that_can_win(events: Sequence[e.Event], nodes: int) -> Iterator[e.BecameCandidate]:

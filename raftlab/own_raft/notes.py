@@ -11,6 +11,7 @@ from raftlab.core.model import FOLLOWER, LEADER
 from raftlab.importers.own_raft.hints import ZERO_AS_NO_VOTE, can_show_elections, termless_snapshot, zero_breaks_rule
 from raftlab.language import listed, sentences, shown, tr
 from raftlab.own_raft.elections import why_no_leader
+from raftlab.own_raft.paragraph import Paragraph
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -24,8 +25,6 @@ NO_SAVES: Final = tr(
     "The recording shows no call of the recorder's `saved()` (in Go: `Saved()`). So raftlab can't check the rule "
     "Saved Before Seen."
 )
-NEXT_ITEM: Final = "\n• "
-"""A note can end with a list. This text comes before each item."""
 _LOST_DATA: Final = ("Commit Is Final", "Leader Completeness", "State Machine Safety")
 """If one of these rules breaks, the cluster has lost a committed entry."""
 _MOST_FIELDS: Final = 5
@@ -68,7 +67,7 @@ _AFTER_ODD_VOTE: Final = tr(
 )
 
 
-def notes_on(recording: Recording, trace: Imported) -> Iterator[str]:
+def notes_on(recording: Recording, trace: Imported) -> Iterator[str | Paragraph]:
     """Yield the notes for a recording, in reading order."""
     if unknown := recording.unknown_fields():
         yield tr(
@@ -129,10 +128,10 @@ def only_lacks_leader(recording: Recording, trace: Imported) -> bool:
     return can_show_elections(recording) and not (has_leader or recording.verdict.violations or trace.hints)
 
 
-def _no_leader(recording: Recording, trace: Imported) -> str:
+def _no_leader(recording: Recording, trace: Imported) -> Paragraph:
     logs, place = {it.node: it.log for it in recording.states}, partial(recording.place_of_event, trace)
-    start, *items = why_no_leader(trace.events, logs, recording.has_clock, place)
-    return NEXT_ITEM.join([sentences(NO_LEADER, start), *items])
+    advice = why_no_leader(trace.events, logs, recording.has_clock, place)
+    return Paragraph(sentences(NO_LEADER, advice.text), advice.items)
 
 
 def perhaps_broken(doubt: Doubt) -> str:

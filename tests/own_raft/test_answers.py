@@ -22,6 +22,7 @@ from raftlab.session import open_traces
 from raftlab.session.places import parse_place
 from raftlab.view.describe import describe
 from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, ELECTED, NEEDS_SNAPSHOT, SECOND, STORED, UNREST, recording
+from tests.own_raft.paragraphs import as_text, notes_of
 from tests.own_raft.recordings import by_timer, from_engine, write
 
 KILLED = "a down=true; b down=true; c down=true"
@@ -180,7 +181,7 @@ def test_other_output_and_half_a_last_line_are_left_out(path):
     answer = check(path)
 
     assert answer.first.line == 7
-    assert "incomplete" in answer.notes[0]
+    assert "incomplete" in notes_of(answer)[0]
 
 
 def test_a_recording_can_begin_in_the_middle_of_a_run(path):
@@ -190,7 +191,7 @@ def test_a_recording_can_begin_in_the_middle_of_a_run(path):
     answer = check(path)
 
     assert not answer.broken
-    assert "every change" in answer.notes[0]
+    assert "every change" in notes_of(answer)[0]
 
 
 def test_a_story_does_not_call_too_few_recorded_votes_a_majority(path):
@@ -204,7 +205,7 @@ def test_a_story_does_not_call_too_few_recorded_votes_a_majority(path):
 def test_an_empty_restart_of_all_nodes_can_be_a_second_test(path):
     path.write_text(recording(f"{STORED}; {AGAIN}"))
 
-    assert "lost their saved state" in check(path).notes[0]
+    assert "lost their saved state" in notes_of(check(path))[0]
     assert check(path).first is None
 
 
@@ -340,7 +341,7 @@ def test_a_step_has_the_role_of_its_line(path):
 def test_a_note_appears_only_where_it_fits(path, changes, part):
     path.write_text(recording(changes))
 
-    assert [part in it for it in check(path).notes] == [True] * bool(part)
+    assert [part in it for it in notes_of(check(path))] == [True] * bool(part)
 
 
 @pytest.mark.parametrize(
@@ -466,7 +467,7 @@ def test_a_note_says_that_the_code_never_calls_saved(path, later, has_note):
     path.write_text("\n".join(path.read_text().splitlines()[3:]))
 
     assert "Saved Before Seen" not in text
-    assert ["can't check the rule Saved Before Seen" in it for it in check(path).notes] == [True] * has_note
+    assert ["can't check the rule Saved Before Seen" in it for it in notes_of(check(path))] == [True] * has_note
 
 
 def test_the_page_names_the_line_of_a_proof_only_once(path):
@@ -571,7 +572,7 @@ def files_of_nodes(folder, changes):
 
 
 def test_several_files_say_that_the_order_of_their_lines_is_unknown(tmp_path):
-    (note,) = check(*files_of_nodes(tmp_path, f"{ELECTED}; a log=1; a commit=1; b log=1")).notes
+    (note,) = notes_of(check(*files_of_nodes(tmp_path, f"{ELECTED}; a log=1; a commit=1; b log=1")))
 
     assert "order" in note
 
@@ -943,7 +944,7 @@ def test_a_majority_needs_no_node_that_can_be_a_learner(path, changes, broken):
 
     assert [it.invariant for it in answer.broken] == broken
     assert answer.is_undecided == (not broken)
-    assert ("learners" in str(answer.notes)) == ("Election Quorum" not in broken)
+    assert ("learners" in str(notes_of(answer))) == ("Election Quorum" not in broken)
 
 
 @pytest.mark.parametrize(
@@ -963,7 +964,7 @@ def test_a_new_term_can_stay_unsaved_until_the_node_votes_or_stores(path, later,
 
     assert (answer.first and answer.first.text) == headline
     assert bool(answer.hints) != bool(answer.broken)
-    assert any("doesn't save this term at once" in it for it in answer.notes)
+    assert any("doesn't save this term at once" in it for it in notes_of(answer))
 
 
 def test_a_forgotten_term_without_a_vote_can_be_safe(path):
@@ -1090,7 +1091,7 @@ def test_the_timer_hint_cites_an_entry_that_the_candidate_has_just_stored(path, 
     last = f"b log=6; {node} term=6 log=6; a term=7 role=candidate vote=a ms={ms}; b term=7 role=follower vote=none"
     path.write_text(recording(f"{UNREST.replace('ms=300', f'ms={led_ms}')}; {last}"))
 
-    text = " ".join(check(path).notes)
+    text = " ".join(notes_of(check(path)))
 
     assert (f"a starts an election only {ms} ms after it stored an entry from leader b." in text) == is_cited
     assert ("run.jsonl:23" in text and "run.jsonl:24" in text) == is_cited
@@ -1128,7 +1129,9 @@ def test_a_snapshot_needs_a_term_above_0(path, first, terms, has_note, has_hint)
 
     answer = check(path)
 
-    assert any("snapshot, but `before` is" in it and it.endswith(f":{len(terms)}.") for it in answer.notes) == has_note
+    assert (
+        any("snapshot, but `before` is" in it and it.endswith(f":{len(terms)}.") for it in notes_of(answer)) == has_note
+    )
     assert bool(answer.hints) == has_hint
 
 
@@ -1261,7 +1264,7 @@ def test_only_unexplained_votes_for_node_0_get_a_question_about_0(path, votes, n
     lines = recording(f"{ELECTED}; {other}; c term=1 vote=a; c term=2 role=candidate vote=c; {votes}; a log=1")
     path.write_text(lines.replace('"a"', f'"{name}"'))
 
-    assert " ".join(check(path).notes).count('0 for "no vote"') == count
+    assert " ".join(notes_of(check(path))).count('0 for "no vote"') == count
 
 
 @pytest.mark.parametrize(
@@ -1335,7 +1338,7 @@ def test_two_hints_ask_about_0_once_and_only_if_both_votes_are_for_node_0(path, 
     second = f"c term=2 role=candidate vote=c; b term=2; d term=2 vote={vote}; a role=follower; e role=follower"
     path.write_text(recording(f"{first}; {second}", "abcde").replace('"a"', '"S0"'))
 
-    text = " ".join(check(path).notes)
+    text = " ".join(notes_of(check(path)))
 
     assert [text.count(it) for it in ("its vote is still for", "arrived late", '0 for "no vote"')] == [1, 1, count]
 
@@ -1506,7 +1509,7 @@ def test_a_place_keeps_its_folder_if_the_files_have_the_same_name(tmp_path):
         file.parent.mkdir()
         file.write_text("".join(it for it in recording(UNREST).splitlines(True) if json.loads(it)["node"] == node))
 
-    assert f"at {files['b']}:3" in " ".join(check(*files.values()).notes)
+    assert f"at {files['b']}:3" in " ".join(notes_of(check(*files.values())))
 
 
 def test_the_error_about_a_placeholder_leaves_its_full_stop_to_the_site(path):
@@ -1562,7 +1565,7 @@ def told(path, lines, has_failed=True):
     """Return the paragraphs for a test's recording."""
     path.write_text(lines)
     main, remarks = check(path).paragraphs(with_facts=True, has_failed=has_failed)
-    return main + remarks
+    return list(map(as_text, main + remarks))
 
 
 @pytest.mark.parametrize(
@@ -1663,7 +1666,7 @@ def test_a_snapshot_can_have_the_entries_from_the_term_of_the_leader(path, first
 def test_a_late_vote_comes_before_the_doubts_about_the_recorder(path):
     path.write_text(recording(f"{ELECTED}; c term=2 vote=a; a log=1; c term=3 vote=b"))
 
-    hint, doubt, *_ = check(path).notes
+    hint, doubt, *_ = notes_of(check(path))
 
     assert "arrived late" in hint
     assert "every change" in doubt
@@ -1942,7 +1945,7 @@ def test_a_leader_that_starts_elections_gets_a_hint(path, between, terms, has_hi
 def test_a_kept_vote_comes_before_the_doubt_that_it_causes(path):
     path.write_text(recording(f"{ELECTED}; c term=2 role=candidate vote=c; b term=2; a term=2 role=follower vote=c"))
 
-    hint, doubt, *_ = check(path).notes
+    hint, doubt, *_ = notes_of(check(path))
 
     assert "its vote is still for" in hint
     assert "check the votes first" in doubt
@@ -2055,7 +2058,7 @@ def test_a_note_says_that_snapshots_lack_their_term(path, field, has_note):
 def test_a_note_names_misspelt_fields(path):
     path.write_text(recording(f"{STORED}; a is_down=false; b befor=0 {'x' * 99}=1; b \x1b=1"))
 
-    (note,) = (it for it in check(path).notes if "such as `is_down`, `befor`, `xxx" in it)
+    (note,) = (it for it in notes_of(check(path)) if "such as `is_down`, `befor`, `xxx" in it)
 
     assert "x" * 31 not in note
     assert "\x1b" not in note

@@ -4,6 +4,7 @@ import pytest
 
 from raftlab.own_raft.answer import check
 from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, ELECTED, EMPTY, STORED, recording
+from tests.own_raft.paragraphs import notes_of
 
 RESTARTED = f"{STORED}; b boot=1"
 CASES = {
@@ -24,4 +25,4 @@ def test_a_new_cluster_is_no_bug_and_hides_none(text, rule, tmp_path):
     answer = check(tmp_path / "run.jsonl")
 
     assert (answer.first and answer.first.invariant) == rule
-    assert any("2 clusters" in it for it in answer.notes) == (rule != "Persistent State")
+    assert any("2 clusters" in it for it in notes_of(answer)) == (rule != "Persistent State")

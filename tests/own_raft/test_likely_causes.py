@@ -11,6 +11,7 @@ from raftlab.own_raft.runs import Run
 from raftlab.session import open_traces
 from raftlab.tui.debug import details
 from tests.own_raft.lines import ELECTED, recording
+from tests.own_raft.paragraphs import notes_of
 
 
 @pytest.fixture
@@ -204,7 +205,7 @@ def test_the_list_for_missing_votes_names_the_term_in_the_request(path):
 def test_votes_without_a_win_get_numbers_and_all_likely_causes(path):
     path.write_text(recording(in_terms(4, starts("a", 200) + "; b term={0} vote=a; c term={0} vote=a"), "abcde"))
 
-    text = " ".join(check(path).notes)
+    text = " ".join(notes_of(check(path)))
 
     assert "a candidate gets at least 3 votes, if you count its own vote. If 3 votes are a majority" in text
     assert all(it in text for it in ("must say yes", "must not become a follower", "formula for a majority"))

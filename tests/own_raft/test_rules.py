@@ -14,6 +14,7 @@ from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.session import open_traces
 from tests.own_raft.lines import DOUBLE_VOTE, ELECTED, KEPT_AFTER_SNAPSHOT, NEEDS_SNAPSHOT, SECOND, STORED, recording
+from tests.own_raft.paragraphs import notes_of
 from tests.own_raft.recordings import CASES, SHARED, false_alarms, from_engine, from_shared
 
 RIVAL = f"{ELECTED}; a log=1; c term=1; c term=2 role=candidate vote=c; b term=2 vote=c; c role=leader log=2"
@@ -198,7 +199,7 @@ def test_real_recordings_break_the_right_rule_or_none(tmp_path):
             assert not answer.first.is_harmless
             found = found[0], case["line"]
         assert found == (case["rule"], case["line"]), case["name"]
-        assert "election timer" not in "".join(answer.notes), case["name"]
+        assert "election timer" not in "".join(notes_of(answer)), case["name"]
     for case in [it for it in CASES if not it["rule"]][::20]:
         assert false_alarms(from_shared(case["name"]), tmp_path) == []
 

@@ -128,7 +128,7 @@ def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
 
 
 def _lacks_saves(run: Run) -> bool:
-    return run.answer is not None and NO_SAVES in run.answer.notes
+    return run.answer is not None and any(it.text == NO_SAVES for it in run.answer.notes)
 
 
 def _print_similar_hints(examples: dict[str, Run], *, is_explained: bool) -> None:
@@ -186,7 +186,7 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
     if run.answer:
         with_facts = run.shows_facts(is_alone=False)
         main, remarks = run.answer.paragraphs(with_facts=with_facts, has_failed=run.failed)
-        parts += [("p", line) for it in main + remarks for line in it.split("\n")]
+        parts += [("p", line) for it in main + remarks for line in it.lines("•")]
         parts.append(("pre", "\n".join(end_lines(run.answer)) if with_facts else ""))
     if run.result == "timeout":
         parts.append(("p", tr("The test didn't end in time, so raftlab stopped it.")))

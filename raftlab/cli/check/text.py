@@ -18,7 +18,6 @@ from raftlab.core.widths import cells, padded, wrap
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.answer import Answer, Finding
 from raftlab.own_raft.facts import END_HEADING
-from raftlab.own_raft.notes import NEXT_ITEM
 from raftlab.own_raft.proof_lines import ProofLine
 
 RED, _BLACK, _BLUE, _WHITE = 203, 16, 25, 231  # These are numbers from the terminal's 256 colours.
@@ -54,9 +53,8 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has
         say()
     main, remarks = answer.paragraphs(with_facts=with_facts, has_failed=has_failed)
     for note in main + remarks:
-        start, *items = note.split(NEXT_ITEM)
-        _paragraph(start)
-        _list(items)
+        _paragraph(note.text)
+        _list(note.items)
         say()
     if with_facts and answer.end_table:
         say(*(f"  {it}" for it in end_lines(answer)), "")

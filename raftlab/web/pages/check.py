@@ -17,6 +17,7 @@ from raftlab.core.screen_text import screen_text
 from raftlab.language import sentences, shown, tr, tr_as, tr_count
 from raftlab.own_raft.answer import Answer, Finding, check, join_nodes, limits
 from raftlab.own_raft.facts import END_HEADING
+from raftlab.own_raft.paragraph import Paragraph
 from raftlab.own_raft.proof_lines import ProofLine
 from raftlab.own_raft.results import SavedResults
 from raftlab.own_raft.runs import RESULTS, Run, failure_words, unbroken_words
@@ -250,8 +251,8 @@ class Check(Page):
         return tag("nav.recordings", tag("b", title), limit, map(row, self._answers), aria_label=tr("Recordings"))
 
 
-def _paragraphs(kind: str, texts: list[str], path: str) -> list[Element]:
-    lines = (line for it in texts for line in it.replace(path, Path(path).name).split("\n"))  # A list has many lines.
+def _paragraphs(kind: str, paragraphs: list[Paragraph], path: str) -> list[Element]:
+    lines = (line.replace(path, Path(path).name) for it in paragraphs for line in it.lines("•"))
     return [tag(kind, marked(screen_text(it))) for it in lines]
 
 
