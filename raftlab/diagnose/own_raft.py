@@ -13,7 +13,7 @@ from raftlab.diagnose.playbook import Action
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft.advice import advice_for
 from raftlab.own_raft.elections import why_no_leader
-from raftlab.own_raft.facts import Facts
+from raftlab.own_raft.facts import Elections, Facts
 from raftlab.own_raft.notes import perhaps_broken
 from raftlab.own_raft.paragraph import Paragraph
 from raftlab.own_raft.rules import TEXTS_BY_RULE, texts_for
@@ -77,7 +77,7 @@ def diagnose_recording(timeline: Timeline, name: str, last_words: str = "") -> D
 
     if not timeline.postings("BecameLeader"):
         verdict = tr("raftlab finds no broken rule in this recording, but no node becomes the leader.")
-        why = why_no_leader(events, logs, timeline.header.has_real_times, place)
+        why = why_no_leader(Elections(events, logs, timeline.header.has_real_times, place))
         if len(logs) < 2:  # The files of the other nodes can be missing.
             return only_text(verdict)
         if named:

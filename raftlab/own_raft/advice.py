@@ -199,7 +199,7 @@ def _has_repaired_a_log(events: Sequence[e.Event]) -> bool:
 
 
 _IN_ORDER: Final = (
-    (elections.refused_votes_at_end, Advice()),
+    (elections.refused_votes, Advice()),
     (elections.equal_timeouts_at_end, Advice()),
     (_stuck_at_snapshot, Advice(needs_failure=True)),
     (_follower_behind, Advice()),
@@ -209,7 +209,7 @@ _IN_ORDER: Final = (
     (_kept_conflict, Advice(needs_failure=True)),
     (_late_commits, Advice(needs_failure=True)),
     (elections.uncounted_votes, Advice(needs_failure=True)),
-    (elections.stuck_candidates_at_end, Advice(needs_failure=True)),
+    (elections.stuck_candidates, Advice(needs_failure=True)),
     (elections.many_winners_without_commit, Advice(needs_failure=True)),
     (elections.silent_nodes, Advice(is_guess=True)),
     (elections.many_winners, Advice(needs_failure=True, is_guess=True)),

@@ -15,10 +15,10 @@ from raftlab.language import listed, sentences, tr
 from raftlab.own_raft.paragraph import Paragraph
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Iterable, Iterator, Mapping
 
     from raftlab.core.log import Log
-    from raftlab.own_raft.facts import Facts
+    from raftlab.own_raft.facts import Elections, Facts
 
 NO_ELECTION_ADVICE: Final = tr(
     "If your test waits for a leader and gets none, check that your election timers run. If your nodes do start "
@@ -36,80 +36,93 @@ _MANY_WITHOUT_VOTES: Final = 4
 _MANY_STARTS, _SHORTEST_TIMEOUT_US = 50, 20_000
 """If a node starts so many elections, and each one lasts less than this time on average, its timer is suspicious."""
 _ROLE_CHANGES: Final = (e.BecameFollower, e.BecamePreCandidate, e.BecameCandidate, e.BecameLeader, e.NodeCrashed)
+_RANDOM_TIMEOUT: Final = tr("Each node must choose a new random timeout for each election.")
+_EQUAL_LOG: Final = tr("A voter must accept an equal log as up to date: compare the last indexes with `>=`, not `>`.")
+_BASICS: Final = (
+    tr("A node must reset its vote when it sees a higher term."),
+    tr("A candidate must count its own vote."),
+    tr("When a candidate's timer runs out, it must start an election in a new term."),
+    _EQUAL_LOG,
+)
 
 
-def why_no_leader(
-    events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool, place: Callable[[e.Event], str]
-) -> Paragraph:
-    """Return advice for a run without any leader."""
-    if not any(type(it) in (e.BecameCandidate, e.BecamePreCandidate) for it in events):
-        return Paragraph(sentences(tr("raftlab sees no node that starts an election."), NO_ELECTION_ADVICE))
-    if advice := refused_votes(events, logs, first=1, place=place):
-        return Paragraph(advice)
-    random_timeout = tr("Each node must choose a new random timeout for each election.")
-    equal_log = tr("A voter must accept an equal log as up to date: compare the last indexes with `>=`, not `>`.")
-    items = (
-        tr("A node must reset its vote when it sees a higher term."),
-        tr("A candidate must count its own vote."),
-        tr("When a candidate's timer runs out, it must start an election in a new term."),
-        equal_log,
-    )
-    starts = [it for it in events if type(it) is e.BecameCandidate]
-    if has_clock and (advice := equal_timeouts(starts, len(logs))):
-        return Paragraph(sentences(advice, tr("If your timeouts are already random, check these things:")), items)
-    starts = list(_starts_that_can_win(events, len(logs)))
-    terms = len({it.term for it in starts} - {0})  # The importer ignores the votes of term 0.
-    majorities = _majorities(events, len(logs), first=1)
-    if has_clock and (advice := _fast_elections(starts)):
-        # A test that skips time has fast elections, too. So the votes still matter if most terms have a majority.
-        counting = tr("If your timers are correct, check how a candidate counts its votes.")
-        return Paragraph(sentences(advice, counting if 2 * majorities > terms else ""))
-    if advice := _uncounted(majorities, len(logs)):
-        return Paragraph(advice)
-    stuck = stuck_candidates(events, len(logs))
-    votes = [it for it in events if type(it) is e.VoteGranted]
-    if not stuck and terms >= _MANY_WITHOUT_VOTES and votes and all(it.candidate == it.node for it in votes):
-        start = tr(
-            "raftlab sees elections in {count} terms, but no vote for another node in these terms. "
-            "If your test keeps a majority running and connected, check these things:",
-            count=terms,
-        )
-        higher_term = tr(
-            "If a RequestVote has a higher term, the node must first move to this term and reset its vote. "
-            "Then it decides about the vote."
-        )
-        new_term = tr("Each RequestVote must carry the candidate's new term, not its old term.")
-        arrives = tr("Each RequestVote must reach the other nodes.")
-        return Paragraph(start, (new_term, higher_term, arrives, equal_log, random_timeout))
-    return Paragraph(sentences(stuck, tr("If your test needs a leader, check these things:")), (random_timeout, *items))
+def why_no_leader(run: Elections) -> Paragraph:
+    """Return the first advice that fits a run without any leader."""
+    checks = _no_election, refused_votes, _equal_timeouts_or_basics, fast_elections, uncounted_votes, missing_votes
+    return Paragraph.of(next(filter(None, (check(run) for check in checks)), None) or _checklist(run))
 
 
-def _starts_that_can_win(events: Sequence[e.Event], nodes: int) -> Iterator[e.BecameCandidate]:
-    """Yield the elections that begin while a majority of the nodes runs."""
-    down: set[str | None] = set()
-    for event in events:
-        if type(event) is e.NodeCrashed:
-            down.add(event.node)
-        elif type(event) is e.NodeRestarted:
-            down.discard(event.node)
-        elif type(event) is e.BecameCandidate and nodes - len(down) >= majority(nodes):
-            yield event
+def _no_election(run: Elections) -> str:
+    if any(type(it) in (e.BecameCandidate, e.BecamePreCandidate) for it in run.events):
+        return ""
+    return sentences(tr("raftlab sees no node that starts an election."), NO_ELECTION_ADVICE)
 
 
-def _fast_elections(starts: Sequence[e.BecameCandidate]) -> str:
+def _equal_timeouts_or_basics(run: Elections) -> Paragraph | None:
+    if not (advice := _equal_timeouts(run, run.starts)):
+        return None
+    return Paragraph(sentences(advice, tr("If your timeouts are already random, check these things:")), _BASICS)
+
+
+def _checklist(run: Elections) -> Paragraph:
+    text = sentences(stuck_candidates(run), tr("If your test needs a leader, check these things:"))
+    return Paragraph(text, (_RANDOM_TIMEOUT, *_BASICS))
+
+
+def fast_elections(run: Elections) -> str:
     """Return advice if the node with the most elections starts them much faster than usual timeouts allow."""
-    for node, count in Counter(it.node for it in starts).most_common(1):
-        times = [it.at_us for it in starts if it.node == node]
-        if count >= _MANY_STARTS and 0 < (span_us := times[-1] - times[0]) < count * _SHORTEST_TIMEOUT_US:
-            return tr(
-                "{node} starts {count:,} elections in only {ms:,} ms. Check that a node resets its election timer "
-                "when it starts an election. Also check that the election timeout is much longer than the time for "
-                "a request and its answer.",
-                node=node,
-                count=count,
-                ms=ceil(span_us / 1000),
-            )
-    return ""
+    starts = list(_starts_that_can_win(run))
+    if not (run.has_clock and starts):
+        return ""
+    ((node, count),) = Counter(it.node for it in starts).most_common(1)
+    times = [it.at_us for it in starts if it.node == node]
+    span_us = times[-1] - times[0]
+    if count < _MANY_STARTS or not 0 < span_us < count * _SHORTEST_TIMEOUT_US:
+        return ""
+    advice = tr(
+        "{node} starts {count:,} elections in only {ms:,} ms. Check that a node resets its election timer "
+        "when it starts an election. Also check that the election timeout is much longer than the time for "
+        "a request and its answer.",
+        node=node,
+        count=count,
+        ms=ceil(span_us / 1000),
+    )
+    # A test that skips time has fast elections, too. So the votes still matter if most terms have a majority.
+    counting = tr("If your timers are correct, check how a candidate counts its votes.")
+    return sentences(advice, counting if 2 * _majorities(run) > len({it.term for it in starts}) else "")
+
+
+def missing_votes(run: Elections) -> Paragraph | None:
+    """Return advice if the nodes vote only for themselves in many terms."""
+    terms = len({it.term for it in _starts_that_can_win(run)})
+    votes = [it for it in run.events if type(it) is e.VoteGranted and it.term >= run.next_term]
+    only_own_votes = bool(votes) and all(it.candidate == it.node for it in votes)
+    if terms < _MANY_WITHOUT_VOTES or not only_own_votes or stuck_candidates(run):
+        return None
+    text = tr(
+        "raftlab sees elections in {count} terms, but no vote for another node in these terms. "
+        "If your test keeps a majority running and connected, check these things:",
+        count=terms,
+    )
+    new_term = tr("Each RequestVote must carry the candidate's new term, not its old term.")
+    higher_term = tr(
+        "If a RequestVote has a higher term, the node must first move to this term and reset its vote. "
+        "Then it decides about the vote."
+    )
+    arrives = tr("Each RequestVote must reach the other nodes.")
+    return Paragraph(text, (new_term, higher_term, arrives, _EQUAL_LOG, _RANDOM_TIMEOUT))
+
+
+def _starts_that_can_win(run: Elections) -> Iterator[e.BecameCandidate]:
+    """Yield the elections from `next_term` on that begin while a majority of the nodes runs."""
+    running, needed = set(run.logs), majority(len(run.logs))
+    for event in run.events:
+        if type(event) is e.NodeCrashed:
+            running.discard(str(event.node))
+        elif type(event) is e.NodeRestarted:
+            running.add(str(event.node))
+        elif type(event) is e.BecameCandidate and event.term >= run.next_term and len(running) >= needed:
+            yield event
 
 
 def many_winners(facts: Facts) -> str:
@@ -133,15 +146,9 @@ def many_winners_without_commit(facts: Facts) -> str:
     )
 
 
-def refused_votes_at_end(facts: Facts) -> str:
-    """Return advice about refused votes after the last win."""
-    return refused_votes(facts.events, facts.logs, facts.next_term, facts.place)
-
-
-def refused_votes(
-    events: Sequence[e.Event], logs: Mapping[str, Log], first: int, place: Callable[[e.Event], str]
-) -> str:
-    """Return advice if a node never votes for a candidate whose log is up to date, from the term `first` on."""
+def refused_votes(run: Elections) -> str:
+    """Return advice if a node never votes for a candidate whose log is up to date, from `next_term` on."""
+    events, logs, first = run.events, run.logs, run.next_term
     candidates: dict[int, list[str]] = {}
     log_changes: dict[str | None, int] = {}  # the position of each node's last change of its log
     for at, event in enumerate(events):
@@ -169,7 +176,7 @@ def refused_votes(
             fact = tr(
                 "In {count} terms without a winner, {candidate} is the only candidate, and {node} reaches the same "
                 "term. But {node} doesn't vote for {candidate} (for example at {place})."
-            ).format(count=len(new_terms), node=node, candidate=candidate, place=place(new_terms[-1]))
+            ).format(count=len(new_terms), node=node, candidate=candidate, place=run.place(new_terms[-1]))
             return sentences(fact, *_about_logs(candidate, node, logs))
     return ""
 
@@ -203,22 +210,18 @@ def _last_entry(node: str, log: Log) -> str:
     return text.format(node=node, term=log.last_term, index=log.last_index)
 
 
-def uncounted_votes(facts: Facts) -> str:
-    """Return advice if a majority votes for one candidate in many of the terms after the last win."""
-    return _uncounted(_majorities(facts.events, len(facts.logs), facts.next_term), len(facts.logs))
-
-
-def _majorities(events: Sequence[e.Event], nodes: int, first: int) -> int:
-    """Return the number of terms in which a majority votes for one candidate, from the term `first` on."""
-    voters = {(it.term, it.node): {it.node} for it in events if type(it) is e.BecameCandidate and it.term >= first}
-    for event in events:
+def _majorities(run: Elections) -> int:
+    """Return the number of terms in which a majority votes for one candidate, from `next_term` on."""
+    voters = {(it.term, it.node): {it.node} for it in run.starts if it.term >= run.next_term}
+    for event in run.events:
         if type(event) is e.VoteGranted and (event.term, event.candidate) in voters:
             voters[event.term, event.candidate].add(event.node)
-    return len({term for (term, _), it in voters.items() if len(it) >= _rivals(nodes)})
+    return len({term for (term, _), it in voters.items() if len(it) >= _rivals(run)})
 
 
-def _uncounted(majorities: int, nodes: int) -> str:
-    if majorities < _MANY_MAJORITIES:
+def uncounted_votes(run: Elections) -> str:
+    """Return advice if a majority votes for one candidate in many terms without a winner."""
+    if (majorities := _majorities(run)) < _MANY_MAJORITIES:
         return ""
     return tr(
         "In {count} terms without a winner, a candidate gets at least {votes} votes, if you count its own vote. "
@@ -227,22 +230,22 @@ def _uncounted(majorities: int, nodes: int) -> str:
         "own vote, and use the right formula for a majority. If all this is correct, perhaps the votes get lost or "
         "arrive too late.",
         count=majorities,
-        votes=_rivals(nodes),
+        votes=_rivals(run),
     )
 
 
-def stuck_candidates(events: Sequence[e.Event], nodes: int) -> str:
+def stuck_candidates(run: Elections) -> str:
     """Return advice if a majority end as candidates in a term without a winner, and no candidate ever tries again."""
     roles: dict[str, e.Event] = {}
-    for event in events:
+    for event in run.events:
         if isinstance(event, _ROLE_CHANGES):
             starts_election = isinstance(event, (e.BecamePreCandidate, e.BecameCandidate))
             if starts_election and type(roles.get(str(event.node))) is e.BecameCandidate:
                 return ""
             roles[str(event.node)] = event
-    term = max((it.term for it in events if type(it) is e.TermAdvanced), default=0)
+    term = max((it.term for it in run.events if type(it) is e.TermAdvanced), default=0)
     stuck = sorted(node for node, it in roles.items() if type(it) is e.BecameCandidate and it.term == term)
-    if len(stuck) < _rivals(nodes) or any(type(it) is e.BecameLeader and it.term == term for it in events):
+    if len(stuck) < _rivals(run) or any(type(it) is e.BecameLeader and it.term == term for it in run.events):
         return ""
     return tr(
         "At the end, {nodes} are candidates in term {term}. In the whole run, raftlab sees no candidate that tries "
@@ -251,11 +254,6 @@ def stuck_candidates(events: Sequence[e.Event], nodes: int) -> str:
         nodes=listed(stuck),
         term=term,
     )
-
-
-def stuck_candidates_at_end(facts: Facts) -> str:
-    """Return advice about stuck candidates after the last win."""
-    return stuck_candidates(facts.events, len(facts.logs))
 
 
 def silent_nodes(facts: Facts) -> str:
@@ -272,19 +270,17 @@ def silent_nodes(facts: Facts) -> str:
 
 def equal_timeouts_at_start(facts: Facts) -> str:
     """Return advice about equal timeouts before the first win."""
-    starts = (it for it in facts.starts if it.term < facts.wins[0].term)
-    return equal_timeouts(starts, len(facts.logs)) if facts.has_clock else ""
+    return _equal_timeouts(facts, (it for it in facts.starts if it.term < facts.wins[0].term))
 
 
 def equal_timeouts_at_end(facts: Facts) -> str:
     """Return advice about equal timeouts after the last win."""
-    starts = (it for it in facts.starts if it.term >= facts.next_term)
-    return equal_timeouts(starts, len(facts.logs)) if facts.has_clock else ""
+    return _equal_timeouts(facts, (it for it in facts.starts if it.term >= facts.next_term))
 
 
-def equal_timeouts(starts: Iterable[e.BecameCandidate], nodes: int) -> str:
+def _equal_timeouts(run: Elections, starts: Iterable[e.BecameCandidate]) -> str:
     """Return advice if candidates start almost together in many terms in a row. Otherwise return ""."""
-    if (count := _close_elections(starts, nodes)) < _IN_A_ROW:
+    if not run.has_clock or (count := _close_elections(starts, _rivals(run))) < _IN_A_ROW:
         return ""
     return tr(
         "In {count} terms in a row, a majority of the nodes become candidates at almost the same time. Check that "
@@ -293,21 +289,20 @@ def equal_timeouts(starts: Iterable[e.BecameCandidate], nodes: int) -> str:
     )
 
 
-def _close_elections(starts: Iterable[e.BecameCandidate], nodes: int) -> int:
-    """Return the length of the longest series of terms in which a majority become candidates almost together."""
+def _close_elections(starts: Iterable[e.BecameCandidate], rivals: int) -> int:
+    """Return the length of the longest series of terms in which `rivals` nodes become candidates almost together."""
     terms: dict[int, list[int]] = {}
     for start in starts:
         terms.setdefault(start.term, []).append(start.at_us)
-    majority = _rivals(nodes)
+    pauses_us = [abs(later[0] - earlier[0]) for earlier, later in pairwise(terms.values())]
+    pauses_us = pauses_us[:1] + pauses_us  # The first term has no pause before it, so it takes the pause after it.
     are_close = []
-    pairs = list(pairwise(terms.values()))
-    # The first term has no earlier term, so the time until the second term replaces the time since the last term.
-    for other, times in [*(it[::-1] for it in pairs[:1]), *pairs]:
-        gaps_us = (last - first for first, last in zip(times, times[majority - 1 :], strict=False))
-        are_close.append(any(it < _ALMOST_TOGETHER * abs(times[0] - other[0]) for it in gaps_us))
+    for times, pause_us in zip(terms.values(), pauses_us, strict=False):
+        gaps_us = (last - first for first, last in zip(times, times[rivals - 1 :], strict=False))
+        are_close.append(any(it < _ALMOST_TOGETHER * pause_us for it in gaps_us))
     return max((len(list(row)) for is_close, row in groupby(are_close) if is_close), default=0)
 
 
-def _rivals(nodes: int) -> int:
+def _rivals(run: Elections) -> int:
     """Return how many candidates block an election: a majority, but at least two."""
-    return max(2, majority(nodes))
+    return max(2, majority(len(run.logs)))

@@ -21,26 +21,36 @@ _CLEANUP_US: Final = 100_000
 """A test that kills all nodes at its end needs at most this many microseconds to do so."""
 
 
-class Facts:
-    """The end of a run that has had a leader. `logs` has the last log of each node. `place` finds an event's line."""
+class Elections:
+    """The elections of a run. `logs` has the last log of each node. `place` finds an event's line."""
+
+    def __init__(
+        self, events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool, place: Callable[[e.Event], str]
+    ) -> None:
+        self.events, self.logs, self.has_clock, self.place = events, logs, has_clock, place
+        self.starts = [it for it in events if type(it) is e.BecameCandidate]
+        self.next_term = 1  # No term from here on has a winner.
+
+
+class Facts(Elections):
+    """The end of a run that has had a leader."""
 
     def __init__(
         self, events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool, place: Callable[[e.Event], str]
     ) -> None:
         self._late_crashes = {it.node for it in _late_crashes(events)}
         events = _without_cleanup(events, logs)
-        self.events, self.logs, self.has_clock, self.place = events, logs, has_clock, place
+        super().__init__(events, logs, has_clock, place)
         self.wins = [it for it in events if type(it) is e.BecameLeader]
         self.win = max(reversed(self.wins), key=lambda it: it.term)  # A late vote can still decide an older term.
         self.leader = str(self.win.node)
         self.since_win = events[events.index(self.win) :]
-        self.starts = [it for it in events if type(it) is e.BecameCandidate]
         self.commits = [it for it in events if isinstance(it, COMMITS)]
         self.highest_commit = max((it.index for it in self.commits), default=0)
         advances = [it for it in events if type(it) is e.TermAdvanced]
         self.highest_term = max((it.term for it in advances), default=0)
         self.is_replaced = self.highest_term > self.win.term
-        self.next_term = self.win.term + 1  # No term from here on has a winner.
+        self.next_term = self.win.term + 1
         self.running = running = _running(events, logs)
         terms = {it.node: it.term for it in advances}
         self.in_leaders_term = sorted(it for it in running if terms.get(it) == self.win.term)  # only running nodes

@@ -11,6 +11,7 @@ from raftlab.core.model import FOLLOWER, LEADER
 from raftlab.importers.own_raft.hints import ZERO_AS_NO_VOTE, can_show_elections, termless_snapshot, zero_breaks_rule
 from raftlab.language import listed, sentences, shown, tr
 from raftlab.own_raft.elections import why_no_leader
+from raftlab.own_raft.facts import Elections
 from raftlab.own_raft.paragraph import Paragraph
 
 if TYPE_CHECKING:
@@ -130,7 +131,7 @@ def only_lacks_leader(recording: Recording, trace: Imported) -> bool:
 
 def _no_leader(recording: Recording, trace: Imported) -> Paragraph:
     logs, place = {it.node: it.log for it in recording.states}, partial(recording.place_of_event, trace)
-    advice = why_no_leader(trace.events, logs, recording.has_clock, place)
+    advice = why_no_leader(Elections(trace.events, logs, recording.has_clock, place))
     return Paragraph(sentences(NO_LEADER, advice.text), advice.items)
 
 
