@@ -60,28 +60,27 @@ def diagnose_recording(timeline: Timeline, name: str, last_words: str = "") -> D
     last = {name: it.committed_at_crash if it.status is CRASHED else it.commit_index for name, it in nodes.items()}
     commits = {name: it for name, it in last.items() if it is not UNKNOWN}
     events = list(timeline.events(0, len(timeline)))
-    named: list[int] = []  # the positions of the events whose lines the advice names
 
     def place(event: Event) -> str:
-        named.append(events.index(event))
-        origin = timeline.origin(named[-1])
+        origin = timeline.origin(events.index(event))
         return f"{origin.file}:{origin.line}" if origin else ""
 
-    def at_named_line(verdict: str, advice: str) -> Diagnosis:
-        """Return the advice as a finding, so that the debugger opens at its line."""
+    def at_line_of(event: Event, verdict: str, advice: str) -> Diagnosis:
+        """Return the advice as a finding, so that the debugger opens at the event's line."""
         # Between the events of one line, the node has a state that it never really had.
-        last, origin = named[0], timeline.origin(named[0])
+        last = events.index(event)
+        origin = timeline.origin(last)
         while origin and last + 1 < len(timeline) and timeline.origin(last + 1) == origin:
             last += 1
-        return _report(found("possible-bug", verdict, advice, [(last, describe(events[named[0]]))], last))
+        return _report(found("possible-bug", verdict, advice, [(last, describe(event))], last))
 
     if not timeline.postings("BecameLeader"):
         verdict = tr("raftlab finds no broken rule in this recording, but no node becomes the leader.")
         why = why_no_leader(Elections(events, logs, timeline.header.has_real_times, place))
         if len(logs) < 2:  # The files of the other nodes can be missing.
             return only_text(verdict)
-        if named:
-            return at_named_line(verdict, why.text)
+        if why.event:
+            return at_line_of(why.event, verdict, why.text)
         return only_text(sentences(verdict, why.text), why.items, hint=_markdown(why))
     facts = Facts(events, logs, timeline.header.has_real_times, place)
     advice = advice_for(facts)
@@ -91,8 +90,8 @@ def diagnose_recording(timeline: Timeline, name: str, last_words: str = "") -> D
         for node, commit, index in facts.end_table(commits)
     )
     verdict = tr("raftlab finds no broken rule in this recording.")
-    if named:
-        return at_named_line(verdict, sentences(hint, facts.summary()))
+    if advice.event:
+        return at_line_of(advice.event, verdict, sentences(hint, facts.summary()))
     return only_text(sentences(verdict, hint, facts.summary(), guess), ends, healthy=True, hint=hint)
 
 

@@ -6,8 +6,7 @@ from collections.abc import Sequence
 from math import inf
 from typing import Final
 
-from msgspec import Struct
-from msgspec.structs import replace
+from msgspec.structs import asdict, replace
 
 from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
@@ -16,12 +15,12 @@ from raftlab.core.quorum import majority
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.own_raft import elections
 from raftlab.own_raft.facts import COMMITS, Facts, conflict
+from raftlab.own_raft.paragraph import Paragraph
 
 
-class Advice(Struct, frozen=True):
+class Advice(Paragraph, frozen=True):
     """What the user can check. Correct code gets advice, too, if its recording ends early."""
 
-    text: str = ""
     kind: str = ""  # Texts of one kind differ only in nodes and numbers.
     needs_failure: bool = False  # Many correct runs end like this, so the text helps only if the test has failed.
     is_guess: bool = False  # A guess follows the facts, and doesn't count as a possible bug.
@@ -42,8 +41,8 @@ class Advice(Struct, frozen=True):
 def advice_for(facts: Facts, *, has_hints: bool = False) -> Advice:
     """Return the first advice that fits. A hint replaces guesses, and advice that needs a failure."""
     for find, advice in _IN_ORDER:
-        if not (has_hints and (advice.needs_failure or advice.is_guess)) and (text := find(facts)):
-            return replace(advice, text=text, kind=find.__name__)
+        if not (has_hints and (advice.needs_failure or advice.is_guess)) and (found := find(facts)):
+            return replace(advice, kind=find.__name__, **asdict(Paragraph.of(found)))
     return Advice()
 
 

@@ -146,7 +146,7 @@ def many_winners_without_commit(facts: Facts) -> str:
     )
 
 
-def refused_votes(run: Elections) -> str:
+def refused_votes(run: Elections) -> Paragraph | None:
     """Return advice if a node never votes for a candidate whose log is up to date, from `next_term` on."""
     events, logs, first = run.events, run.logs, run.next_term
     candidates: dict[int, list[str]] = {}
@@ -177,8 +177,8 @@ def refused_votes(run: Elections) -> str:
                 "In {count} terms without a winner, {candidate} is the only candidate, and {node} reaches the same "
                 "term. But {node} doesn't vote for {candidate} (for example at {place})."
             ).format(count=len(new_terms), node=node, candidate=candidate, place=run.place(new_terms[-1]))
-            return sentences(fact, *_about_logs(candidate, node, logs))
-    return ""
+            return Paragraph(sentences(fact, *_about_logs(candidate, node, logs)), event=new_terms[-1])
+    return None
 
 
 def _about_logs(candidate: str, voter: str, logs: Mapping[str, Log]) -> list[str]:

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from msgspec import Struct
 
+from raftlab.core.events import Event
+
 
 class Paragraph(Struct, frozen=True):
-    """A text, and the items of the list below it."""
+    """A text, and the items of the list below it. If the text names a line, `event` comes from this line."""
 
     text: str = ""
     items: tuple[str, ...] = ()
+    event: Event | None = None
 
     @staticmethod
     def of(text: str | Paragraph) -> Paragraph:
