@@ -29,7 +29,7 @@ class Elections:
     ) -> None:
         self.events, self.logs, self.has_clock, self.place = events, logs, has_clock, place
         self.starts = [it for it in events if type(it) is e.BecameCandidate]
-        self.next_term = 1  # No term from here on has a winner.
+        self.next_term = 0  # No term from here on has a winner.
 
 
 class Facts(Elections):

@@ -175,10 +175,27 @@ def test_fast_elections_make_the_counting_only_a_second_cause(path):
 
 
 @pytest.mark.parametrize("start", ["a term=1", "a term=0"])
-def test_a_vote_in_term_0_does_not_contradict_the_sentence_about_missing_votes(path, start):
+def test_a_vote_in_term_0_counts_as_a_vote_for_another_node(path, start):
     text = said(path, f"{start} role=candidate vote=a; b vote=a;" + in_terms(5, starts("a", 200)))
 
-    assert "elections in 5 terms, but no vote for another node in these terms." in text
+    assert "no vote for another node" not in text
+    assert not check(path).broken
+
+
+@pytest.mark.parametrize("command", ["check", "diagnose"])
+def test_a_vote_in_term_0_points_to_the_term_in_the_request(path, command):
+    text = said(path, "a term=1 role=candidate vote=a; b vote=a; a", command)
+
+    assert "b votes for a in term 0" in text
+    assert "a has already become a candidate in term 1. Check that RequestVote carries the new term" in text
+
+
+def test_an_empty_log_has_no_entry_from_term_0(path):
+    path.write_text(recording(f"a role=candidate vote=a; {ELECTED}"))
+
+    answer = check(path)
+
+    assert (answer.broken, answer.hints) == ((), ())
 
 
 @pytest.mark.parametrize(

@@ -42,7 +42,17 @@ def test_a_command_has_no_control_characters(tmp_path):
 @pytest.mark.parametrize(
     ("lines", "field", "value"),
     [
-        pytest.param([{"term": 0, "vote": "a"}], "vote", None, id="term 0 has no vote"),
+        pytest.param([{"term": 0, "vote": "a"}] * 2, "vote", None, id="the first value in term 0 is no vote"),
+        pytest.param([{"term": 0}, {"term": 0, "vote": "a"}], "vote", "a", id="a new value in term 0 is a vote"),
+        pytest.param(
+            [{"term": 0}, {"term": 0, "vote": "a", "boot": 1}], "vote", None, id="a restart in term 0 gives no vote"
+        ),
+        pytest.param(
+            [{"term": 0}, {"term": 0, "vote": "a"}, {"term": 0, "vote": "a", "boot": 1}],
+            "vote",
+            "a",
+            id="a restart in term 0 keeps a vote",
+        ),
         pytest.param([{}, {"down": True}, {"term": 2}], "dead", True, id="a crashed process stays dead"),
         pytest.param([{"first": 2, "last": 1, "before": -5}], "log.snapshot_term", UNKNOWN, id="a negative term"),
         pytest.param([{"first": 3, "last": 2}, {"boot": 1, "last": 2}], "omits_entries", False, id="an older snapshot"),

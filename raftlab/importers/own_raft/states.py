@@ -30,6 +30,7 @@ def states_of(lines: list[FileLine], names: dict[str, str]) -> list[State]:
     latest = {name: _empty_state(name) for name in names.values()}
     boots: dict[str, float] = {}
     stopped: set[tuple[str, float]] = set()  # the node and the `boot` of each process that has stopped
+    start_votes: dict[str, str | int | None] = {}  # the value in `vote` with which each node starts
     at_us = 0
     for file_line in lines:
         line = file_line.line
@@ -43,6 +44,10 @@ def states_of(lines: list[FileLine], names: dict[str, str]) -> list[State]:
             raise file_line.error(FIELD_HINTS["role"]) from None
         if not old.line:
             _check_first_line(file_line)
+        if not old.line or (line.boot > boot and old.vote is None):
+            start_votes[node] = line.vote
+        # Correct Go code can start with the value 0, which looks like a vote for S0.
+        has_start_vote = line.term == 0 and old.vote is None and line.vote == start_votes[node]
         is_replaced = line.boot < boot
         previous = _empty_state(node) if is_replaced else old
         state = State(
@@ -54,7 +59,7 @@ def states_of(lines: list[FileLine], names: dict[str, str]) -> list[State]:
             at_us=at_us,
             term=line.term,
             role=role or FOLLOWER,
-            vote=names.get(str(line.vote)) if line.term and line.vote is not None else None,
+            vote=None if has_start_vote or line.vote is None else names.get(str(line.vote)),
             commit=line.commit,
             unsaved=bool(line.unsaved),
             restarted=line.boot > boot,

@@ -81,7 +81,7 @@ class Elections:
             self._check_new_term(state)
 
     def _answers_old_request(self, state: State, vote: str) -> bool:
-        """Return whether a node votes for an earlier candidate that certainly hasn't started this term's election.
+        """Return whether a node votes for another term's candidate that certainly hasn't started this election.
 
         The numbers of the lines are not enough. The recorder also numbers its lines if the code calls it too rarely.
         """
@@ -92,7 +92,9 @@ class Elections:
             return False
         later = (it for it in found.next_states(state) if it.node == vote and not it.restarted)
         is_no_candidate = (term, vote) in self._followers or any(it.term < term for it in later)
-        return is_no_candidate and any(node == vote and older < term for older, node in self._candidates)
+        # No election comes before term 0. But a request in term 1 can carry the candidate's old term.
+        elections = (other for other, node in self._candidates if node == vote)
+        return is_no_candidate and any(other < term or (term, other) == (0, 1) for other in elections)
 
     def _lacks_line_of_candidate(self, state: State, vote: str) -> bool:
         """Return whether a new vote shows that the start of an election has no line."""
@@ -106,7 +108,7 @@ class Elections:
     def _check_new_term(self, candidate: State) -> None:
         """Check that a new candidate has no entry from its term yet. Such an entry shows that the term had a leader."""
         log = candidate.log
-        if (log.last_term or 0) < candidate.term:
+        if not log.last_term or log.last_term < candidate.term:
             return
         text = candidate.fill_in(stored("{node} starts an election in term {term}, but this term is not new."))
         has_entry = stored("{node} is a candidate, but it already has entry {index} from term {last_term}.")
@@ -178,10 +180,11 @@ class Elections:
         vote = old.since_vote()
         is_given_away = vote.term == term and vote.vote not in (None, node) and vote.vote != vote.previous.vote
         counted = voters if is_given_away else voters | {node}
-        if Assumption.VOTES not in found.assumptions or found.is_majority(len(counted)):
+        wins_term_0 = term == 0 and not (leader.is_first or leader.restarted)  # Even a majority can't allow this.
+        if Assumption.VOTES not in found.assumptions or (found.is_majority(len(counted)) and not wins_term_0):
             return
         needs = (Assumption.EVERY_CHANGE, Assumption.VOTERS, Assumption.VOTES)
-        if term == 0 and not (leader.is_first or leader.restarted):  # We ignore the votes of term 0, so don't count.
+        if wins_term_0:
             text = stored("{node} becomes the leader in term 0, but the first election must be in term 1.")
             is_candidate = stored("{node} is a candidate in term {term}.")
             start = proof(old, "term", is_candidate) if old.role is CANDIDATE else in_term(old)
