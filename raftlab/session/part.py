@@ -85,7 +85,7 @@ class Part(Struct):
     @property
     def printed_notes(self) -> str:
         """The questions and the notes. The teacher's window has no room for both, and shows each answer in its step."""
-        return "\n".join((*self.questions, self.notes))
+        return "\n".join((*self.questions, self.notes if self.notes.strip() else ""))
 
     def begin(self) -> Player:
         """Return the part's player. Create the player at the first call."""

@@ -151,6 +151,17 @@ def test_a_scenario_can_have_notes() -> None:
     assert "Can n1 commit it?" in result.stdout
 
 
+@pytest.mark.parametrize("notes", ['" "', r'"\n"'])
+def test_blank_notes_count_as_no_notes(tmp_path: Path, notes: str) -> None:
+    path = tmp_path / "blank.yaml"
+    path.write_text(f"{data_path('lessons/scenarios/leader-crash.yaml').read_text()}notes: {notes}\n")
+
+    result = CliRunner().invoke(main, ["show", str(path), "--notes"])
+
+    assert (result.exit_code, result.stdout) == (2, "")
+    assert "there are no notes to print" in result.stderr
+
+
 @pytest.mark.parametrize("arguments", ["leader-crash", "lecture --export a.png"])
 def test_notes_are_refused_for_a_scenario_without_notes_and_with_an_export(arguments: str) -> None:
     result = CliRunner().invoke(main, ["show", *arguments.split(), "--notes"])
