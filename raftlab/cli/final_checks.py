@@ -83,7 +83,7 @@ class FinalChecks:
         """Return lines of text about the client histories. If the liveness check has passed, add a line about it."""
         lines = [histories_line(self._verdicts, self._history.left_out(), len(self._history.serializable))]
         if {it.outcome for it in self._verdicts} == {CheckOutcome.LINEARIZABLE}:
-            lines[0] = followed_by(lines[0], tr("Each checked answer to a client was right in this run"))
+            lines[0] = followed_by(lines[0], tr("In this run, raftlab found no wrong answer to a client"))
         if self._writes is not None and self._writes.lives:
             lines.append(f"{shown(LIVENESS)}: {self._writes.words()}")
         return [*lines, *self.doubts()]

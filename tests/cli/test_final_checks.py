@@ -26,7 +26,7 @@ def broken(*arguments: str, code: int = 1) -> list[dict[str, Any]]:
 
 def test_client_histories_are_checked_and_said() -> None:
     assert (
-        "client histories: linearizable (24 operations). Each checked answer to a client was right in this run"
+        "client histories: linearizable (24 operations). In this run, raftlab found no wrong answer to a client"
         in run(BUSY_CRASH).stdout
     )
 
@@ -39,7 +39,7 @@ def test_a_stale_answer_is_a_finding_at_its_event() -> None:
     assert found["text"].startswith("bob read an old value of x. First, ")
     said = run("stale-read", "--off", "read-at-once", code=1).stdout
     assert "client histories: NOT linearizable (key x)" in said
-    assert "Each checked answer to a client was right in this run" not in said
+    assert "In this run, raftlab found no wrong answer to a client" not in said
     assert f"BROKEN at event 489: Linearizability: {found['text']}" in said
 
 
