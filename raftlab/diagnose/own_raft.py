@@ -92,6 +92,9 @@ def diagnose_recording(timeline: Timeline, name: str, last_words: str = "") -> D
     verdict = tr("raftlab finds no broken rule in this recording.")
     if advice.event:
         return at_line_of(advice.event, verdict, sentences(hint, facts.summary()))
+    if hint and advice.items:
+        hint = _markdown(Paragraph(hint, advice.items))
+        return only_text(f"{sentences(verdict, hint)}\n\n{facts.summary()}", ends, healthy=True, hint=hint)
     return only_text(sentences(verdict, hint, facts.summary(), guess), ends, healthy=True, hint=hint)
 
 

@@ -30,6 +30,8 @@ class Advice(Paragraph, frozen=True):
         if self.is_guess:
             return ""
         if self.needs_failure and has_failed is None:
+            if self.items:  # Nothing can come between the text and its list.
+                return sentences(tr("The next advice matters only if your test has failed."), self.text)
             return sentences(self.text, tr("This matters only if your test has failed."))
         return self.text if has_failed or not self.needs_failure else ""
 
@@ -207,9 +209,11 @@ _IN_ORDER: Final = (
     (_stuck_leader, Advice(needs_failure=True)),
     (_kept_conflict, Advice(needs_failure=True)),
     (_late_commits, Advice(needs_failure=True)),
+    (elections.failing_elections, Advice(needs_failure=True)),
     (elections.uncounted_votes, Advice(needs_failure=True)),
     (elections.stuck_candidates, Advice(needs_failure=True)),
     (elections.many_winners_without_commit, Advice(needs_failure=True)),
     (elections.silent_nodes, Advice(is_guess=True)),
     (elections.many_winners, Advice(needs_failure=True, is_guess=True)),
+    (elections.unexplained_elections, Advice(needs_failure=True, is_guess=True)),
 )

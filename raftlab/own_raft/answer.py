@@ -102,7 +102,8 @@ class Answer(Struct, frozen=True):
         `has_failed` is None if the test's result is unknown.
         """
         before, after = self.advice.before_facts(has_failed), self.advice.after_facts(has_failed)
-        facts = [Paragraph(it) for it in (before, self.facts, after) if it and with_facts]
+        parts = Paragraph(before, self.advice.items), Paragraph(self.facts), Paragraph(after, self.advice.items)
+        facts = [it for it in parts if it.text and with_facts]
         if self.is_undecided or self.hints or (self.clusters > 1 and not self.broken):
             return list(self.notes), facts
         texts = [*facts, *self.notes]

@@ -33,6 +33,7 @@ _IN_A_ROW: Final = 8
 _MANY_REFUSALS: Final = 4
 """A node can learn a term from an answer, and miss the RequestVote. But this hardly happens in so many terms."""
 _MANY_WITHOUT_VOTES: Final = 4
+_MANY_FAILURES: Final = 8
 _MANY_STARTS, _SHORTEST_TIMEOUT_US = 50, 20_000
 """If a node starts so many elections, and each one lasts less than this time on average, its timer is suspicious."""
 _ROLE_CHANGES: Final = (e.BecameFollower, e.BecamePreCandidate, e.BecameCandidate, e.BecameLeader, e.NodeCrashed)
@@ -48,8 +49,37 @@ _BASICS: Final = (
 
 def why_no_leader(run: Elections) -> Paragraph:
     """Return the first advice that fits a run without any leader."""
-    checks = _no_election, refused_votes, _equal_timeouts_or_basics, fast_elections, uncounted_votes, missing_votes
+    checks = _no_election, refused_votes, _equal_timeouts_or_basics, _fast_elections, uncounted_votes, _missing_votes
     return Paragraph.of(next(filter(None, (check(run) for check in checks)), None) or _checklist(run))
+
+
+def failing_elections(facts: Facts) -> Paragraph | None:
+    """Return advice if the elections after the last win fail, although the nodes hear from each other."""
+    started = {(it.node, it.term) for it in facts.starts}
+    heard = {it.term for it in _later_terms(facts) if (it.node, it.term) not in started}
+    if len(heard) < _MANY_REFUSALS:
+        return None
+    return _after_last_win(facts, _fast_elections(facts) or _missing_votes(facts))
+
+
+def unexplained_elections(facts: Facts) -> Paragraph | None:
+    """Return advice if many elections fail after the last win. A partition looks the same, so this is only a guess."""
+    if len({it.term for it in _starts_that_can_win(facts)}) < _MANY_FAILURES:
+        return None
+    return _after_last_win(facts, _fast_elections(facts) or _missing_votes(facts) or _checklist(facts))
+
+
+def _after_last_win(facts: Facts, advice: str | Paragraph | None) -> Paragraph | None:
+    """Return the advice only if a majority has left the last leader's term. Otherwise this leader can still work."""
+    if not advice or len({it.node for it in _later_terms(facts)}) < _rivals(facts):
+        return None
+    advice = Paragraph.of(advice)
+    fact = tr("After term {term}, no election in this recording has a winner.", term=facts.win.term)
+    return Paragraph(sentences(fact, advice.text), advice.items)
+
+
+def _later_terms(facts: Facts) -> list[e.TermAdvanced]:
+    return [it for it in facts.events if type(it) is e.TermAdvanced and it.term >= facts.next_term]
 
 
 def _no_election(run: Elections) -> str:
@@ -69,7 +99,7 @@ def _checklist(run: Elections) -> Paragraph:
     return Paragraph(text, (_RANDOM_TIMEOUT, *_BASICS))
 
 
-def fast_elections(run: Elections) -> str:
+def _fast_elections(run: Elections) -> str:
     """Return advice if the node with the most elections starts them much faster than usual timeouts allow."""
     starts = list(_starts_that_can_win(run))
     if not (run.has_clock and starts):
@@ -92,7 +122,7 @@ def fast_elections(run: Elections) -> str:
     return sentences(advice, counting if 2 * _majorities(run) > len({it.term for it in starts}) else "")
 
 
-def missing_votes(run: Elections) -> Paragraph | None:
+def _missing_votes(run: Elections) -> Paragraph | None:
     """Return advice if the nodes vote only for themselves in many terms."""
     terms = len({it.term for it in _starts_that_can_win(run)})
     votes = [it for it in run.events if type(it) is e.VoteGranted and it.term >= run.next_term]

@@ -17,7 +17,7 @@ from typing import Any, Final
 from msgspec import Struct, field
 
 from raftlab.core.errors import TraceError
-from raftlab.language import tr, tr_as
+from raftlab.language import sentences, tr, tr_as
 from raftlab.own_raft.aborts import Abort
 from raftlab.own_raft.answer import Answer, Finding, check
 from raftlab.own_raft.go_output import go_panic, go_timeout
@@ -84,7 +84,10 @@ class Run(Struct):
         """Return the advice that this run's report gives about the end of the recording, or ""."""
         if not (self.needs_facts and self.answer):
             return ""
-        return NO_LEADER if self.answer.only_lacks_leader else self.answer.advice.before_facts(self.failed)
+        if self.answer.only_lacks_leader:
+            return NO_LEADER
+        text = self.answer.advice.before_facts(self.failed)
+        return sentences(text, *self.answer.advice.items) if text else ""
 
     @property
     def restarts_empty(self) -> bool:

@@ -237,3 +237,74 @@ def test_the_debugger_opens_after_all_events_of_the_named_line(path):
 
     assert f"run.jsonl:{timeline.origin(finding.main).line})" in finding.effect
     assert timeline.state(finding.main).nodes["b"].role is FOLLOWER
+
+
+def after_a_win(count, changes):
+    """Let a win term 1. Then repeat the changes in the next `count` terms."""
+    return ";".join([ELECTED, *(changes.format(term) for term in range(2, count + 2))])
+
+
+def after_failure(path, changes):
+    """Return the lines of the report for a failed test."""
+    path.write_text(recording(changes))
+    main, remarks = check(path).paragraphs(with_facts=True, has_failed=True)
+    return [line for it in main + remarks for line in it.lines("-")]
+
+
+RIVALS = f"{starts('a', 100)}; {starts('b', 100)}"
+IGNORED = RIVALS + "; c term={0}"  # c hears a candidate, but doesn't vote.
+
+
+@pytest.mark.parametrize(
+    ("changes", "cause"),
+    [
+        (after_a_win(9, IGNORED), "elections in 9 terms, but no vote for another node"),
+        (after_a_win(60, starts("a", 4) + "; b term={0} vote=a ms=1"), "a starts 60 elections in only 295 ms."),
+    ],
+    ids=["no votes", "short timeout"],
+)
+def test_an_earlier_win_does_not_hide_why_all_later_elections_fail(path, changes, cause):
+    assert cause in after_failure(path, changes)[0]
+    assert Run("test", check(path), result="failed").has_possible_bug
+    assert not Run("test", check(path), result="passed").advice
+
+    text = said(path, changes, "diagnose")
+    assert cause in text
+    assert "matters only if your test has failed" in text
+
+
+def test_the_list_after_a_win_stays_a_list(path):
+    changes, item = after_a_win(9, IGNORED), "Each RequestVote must reach the other nodes."
+
+    assert f"- {item}" in after_failure(path, changes)
+    assert f"- {item}" in output("diagnose", path, changes).splitlines()
+    assert item in Run("test", check(path), result="failed").advice
+
+
+@pytest.mark.parametrize(
+    ("more", "item"),
+    [
+        ("", "Each RequestVote must reach the other nodes."),
+        ("; b term=11 vote=b; c term=11 role=follower vote=b", "A candidate must count its own vote."),
+    ],
+)
+def test_elections_that_a_partition_can_explain_get_only_a_guess_after_a_failure(path, more, item):
+    changes = after_a_win(9, f"{RIVALS}; {starts('c', 100)}") + more
+
+    assert f"- {item}" in after_failure(path, changes)
+    assert not Run("test", check(path), result="failed").has_possible_bug
+    assert item not in said(path, changes) + said(path, changes, "diagnose")
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [
+        after_a_win(60, starts("c", 4)),
+        after_a_win(9, RIVALS) + "; c term=10 vote=a; a role=leader",
+        after_a_win(1, RIVALS + "; b down=true; c down=true") + "".join(f";a term={it} ms=4" for it in range(3, 70)),
+        after_a_win(3, RIVALS),
+    ],
+    ids=["one node is cut off", "the last election has a winner", "a majority is down", "only a few terms"],
+)
+def test_failed_elections_after_a_win_are_not_always_evidence(path, changes):
+    assert "After term" not in " ".join(after_failure(path, changes))
