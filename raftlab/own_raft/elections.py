@@ -39,9 +39,10 @@ _MANY_STARTS, _SHORTEST_TIMEOUT_US = 50, 20_000
 _ROLE_CHANGES: Final = (e.BecameFollower, e.BecamePreCandidate, e.BecameCandidate, e.BecameLeader, e.NodeCrashed)
 _RANDOM_TIMEOUT: Final = tr("Each node must choose a new random timeout for each election.")
 _EQUAL_LOG: Final = tr("A voter must accept an equal log as up to date: compare the last indexes with `>=`, not `>`.")
+_OWN_VOTE: Final = tr("A candidate must count its own vote.")
 _BASICS: Final = (
     tr("A node must reset its vote when it sees a higher term."),
-    tr("A candidate must count its own vote."),
+    _OWN_VOTE,
     tr("When a candidate's timer runs out, it must start an election in a new term."),
     _EQUAL_LOG,
 )
@@ -249,19 +250,27 @@ def _majorities(run: Elections) -> int:
     return len({term for (term, _), it in voters.items() if len(it) >= _rivals(run)})
 
 
-def uncounted_votes(run: Elections) -> str:
+def uncounted_votes(run: Elections) -> Paragraph | None:
     """Return advice if a majority votes for one candidate in many terms without a winner."""
     if (majorities := _majorities(run)) < _MANY_MAJORITIES:
-        return ""
-    return tr(
-        "In {count} terms without a winner, a candidate gets at least {votes} votes, if you count its own vote. "
-        "If {votes} votes are a majority in your cluster, check these things. When a node votes, its answer must "
-        "say yes. A candidate must not become a follower because of an answer with the same term. It must count its "
-        "own vote, and use the right formula for a majority. If all this is correct, perhaps the votes get lost or "
-        "arrive too late.",
+        return None
+    text = tr(
+        "In {count} terms without a winner, a candidate gets at least {votes} votes, including its own vote. "
+        "If your test doesn't drop or delay the answers, check these things:",
         count=majorities,
         votes=_rivals(run),
     )
+    says_yes = tr("When a node votes for a candidate, its answer must say yes.")
+    same_term = tr(
+        "If an answer to RequestVote has the candidate's own term, the candidate must not become a follower."
+    )
+    formula = tr(
+        "Your formula for a majority must be right. "
+        "If your cluster has {nodes} voters, a candidate needs {votes} votes.",
+        nodes=len(run.logs),
+        votes=_rivals(run),
+    )
+    return Paragraph(text, (says_yes, same_term, _OWN_VOTE, formula))
 
 
 def stuck_candidates(run: Elections) -> str:
