@@ -202,11 +202,11 @@ def _links(painting: Painting, shown: Picture, click: Callable[[str, str, bool],
 
     The other links are left out, because so many lines would hide the picture.
     """
-    # A visible line would run through a vote, a deleted entry, or the words at the left of a follower.
+    # A visible line would run through a vote, a deleted entry, a frame's label, or the words beside a follower.
     # Beside the working links, it would look like one more of them.
     clients = {it.node for it in shown.clients}
     has_words = any(it.group or it.name in clients for it in shown.rows if it.role == "follower")
-    has_labels = shown.arrows() or shown.deleted or has_words or shown.working
+    has_labels = shown.arrows() or shown.deleted or shown.frames or has_words or shown.working
     for start, stop in pairwise((0, *shown.cuts, len(shown.rows))):
         side = shown.rows[start:stop]
         for leader, row in product(side, side):

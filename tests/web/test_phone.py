@@ -2,6 +2,7 @@
 
 import pytest
 
+from raftlab.scene.measure import width_of
 from tests.web.reader import Reader
 from tests.web.test_learn import at
 
@@ -19,6 +20,8 @@ def labels(reader):
         ("figure-8?step=20", "s2 and s3 deleted entry 2."),
         ("figure-7?step=14", "f deleted entries 4–11."),
         ("exactly-once?step=9", "Alice (at n2): waits"),
+        ("joint-consensus?step=5", "n4, n5 and n6: “new voter”"),  # A slow message would cover these labels.
+        ("joint-consensus?step=8", "n4, n5 and n6: “new voter”"),
         ("joint-consensus?step=9", "n1, n2 and n3: “old voter”"),
         ("joint-consensus?step=9", "n4, n5 and n6: “new voter”"),
         ("star-partition?step=4", "links that work: n1–n3, n2–n3, n3–n4, n3–n5"),
@@ -29,7 +32,7 @@ def test_a_label_without_room_is_below_the_picture(address, words):
     assert labels(Reader(f"#/watch/{address}", width=1366)) == []
 
 
-@pytest.mark.parametrize("address", ["exactly-once?step=2", "joint-consensus?step=8"])
+@pytest.mark.parametrize("address", ["exactly-once?step=2", "joint-consensus?step=13"])
 def test_a_label_in_the_picture_is_not_repeated(address):
     assert labels(Reader(f"#/watch/{address}", width=390, height=844)) == []
 
@@ -38,6 +41,26 @@ def test_a_long_label_of_a_frame_gets_two_readable_lines():
     shapes = Reader("#/watch/joint-consensus?step=9", width=390, height=844).now["draw The cluster still"]
 
     assert [values[3] >= 32 for _, key, _, *values in shapes if key.startswith("frame 0 label")] == [True, True]
+
+
+def test_no_line_crosses_the_label_of_a_frame():
+    reader = Reader("#/watch/joint-consensus?step=9", width=390, height=844)
+
+    assert [key for _, key, *_ in reader.now["draw The cluster moving"] if " way" in key] == []
+
+
+def test_no_clickable_link_is_visible_behind_the_label_of_a_frame():
+    reader = Reader("#/watch/joint-consensus?step=3", width=390, height=844)
+
+    assert {it.attributes.get("class") for it in reader.view.walk() if it.tag == "g"} == {"hidden"}
+
+
+def test_a_long_label_of_a_node_stays_inside_the_picture():
+    shapes = Reader("#/watch/joint-consensus?step=13", width=390, height=844).now["draw The cluster still"]
+
+    right, _, text, size, *_ = next(values for _, key, _, *values in shapes if key == "n2 group")
+
+    assert right > width_of(text, size)
 
 
 def test_a_lesson_names_the_late_votes():

@@ -55,8 +55,6 @@ class Layout:
         alone = picture.rows[-1].name if len(picture.rows) - 1 in picture.cuts else None
         if picture.client and picture.client.node == alone and any(it.node == alone for it in picture.bars):
             picture = replace(picture, client=None)  # The client would push the bar across the partition line.
-        if picture.frames and places.bars_on_top:  # On a phone, a frame's label needs the room at the left of a node.
-            picture = picture.with_each_row(lambda it: replace(it, group=""))
         # Only a wide picture has room for groups or memories behind the logs, where no message covers them.
         has_room = places.width == WIDTH and places.columns <= COLUMNS
         self.groups = dict(picture.groups) if has_room else {}

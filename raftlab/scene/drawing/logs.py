@@ -166,12 +166,13 @@ def _group_at_left(layout: Layout, row: Row, y: float) -> list[Shape]:
     if not row.group or has_votes or has_deleted or layout.picture.is_cut(row):
         return []
     x = layout.places.follower_x - (PILL[0] / 2 if layout.has_pills else layout.radius) - 16
-    width = width_of(row.group, SMALLEST)
+    size = size_to_fit(row.group, SMALLEST, x - 8)
+    width = width_of(row.group, size)
     if row.role != "follower":  # In a narrow picture, the node would cover the label.
         x = max(x, min(layout.x(row) + layout.half_width(row) + 24 + width, layout.places.log_x - 12))
     return [
         Box(f"{row.name} group gap", 1, x - width - 12, y - 5, width + 20, 10, 0, layout.theme.ground),  # Hides dots.
-        Text(f"{row.name} group", 1, x, y + 12, row.group, SMALLEST, layout.theme.ink, "end"),
+        Text(f"{row.name} group", 1, x, y + 12, row.group, size, layout.theme.ink, "end"),
     ]
 
 
