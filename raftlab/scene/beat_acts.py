@@ -150,7 +150,8 @@ class BeatActs:
             act = with_pre_vote(with_network(act, beat, self._timeline), beat, self._timeline)
             if _is_all_joint(act.start) and _is_all_joint(act.end):
                 act = with_voter_roles(act, beat, self._timeline)
-                act = without_covered_groups(act) if any(it.stays for it in act.flights) else act
+                if any(it.stays and not it.is_slow for it in act.flights):  # A slow message waits beside the labels.
+                    act = without_covered_groups(act)
             elif beat.wording.is_written or (self._is_what_if and not any(it.stays for it in act.flights)):
                 # A what-if gets no labels while a message stays, because its arrow would cross them.
                 act = with_removed_nodes(act, beat, self._timeline)

@@ -1347,7 +1347,7 @@ def test_joint_consensus_frames_the_majorities_and_labels_the_old_and_the_new_vo
     texts = [drawn_texts(LectureScreen(it)) for it in what_if("joint-consensus", "", "")[1]]
 
     assert (texts[2]["frame 0 label"], texts[2]["frame 1 label"]) == ("2 of 3 old voters", "2 of 3 new voters")
-    assert (texts[4]["n3 group"], texts[4]["n4 group"]) == ("old voter", "new voter")
+    assert [(it.get("n3 group"), it.get("n4 group")) for it in texts[3:9]] == [("old voter", "new voter")] * 6
 
 
 @pytest.mark.parametrize(("name", "sentence", "keys"), [("joint-consensus", "No. Only", "1 c"), (BUSY_BRIDGE, "", "")])
