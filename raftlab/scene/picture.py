@@ -361,7 +361,6 @@ class Picture(Struct, frozen=True):
         broken: The link between each pair of nodes is broken, and nothing else in the picture shows this.
         one_way: For these pairs, `broken` or `working` means only the direction from the first to the second node.
         working: The links between these pairs of nodes work. If it has pairs, all other links are broken.
-        intact: These links work. The window and the site draw them in addition to the broken link.
         on_map: This is like `working`, but the links appear on a small map beside the rows.
         check: This check appears at the entry that the follower compares.
         waiting: These clients wait for an answer or have got it, although the beat isn't about them.
@@ -401,7 +400,6 @@ class Picture(Struct, frozen=True):
     broken: tuple[tuple[str, str], ...] = ()
     one_way: tuple[tuple[str, str], ...] = ()
     working: tuple[tuple[str, str], ...] = ()
-    intact: tuple[tuple[str, str], ...] = ()
     on_map: tuple[tuple[str, str], ...] = ()
     check: Check | None = None
     waiting: tuple[Client, ...] = ()

@@ -44,7 +44,7 @@ def test_each_beat_after_the_fault_has_a_map_only_if_it_needs_one(name: str, lin
     [
         ("up up up up", "1=2 3=4", with_network, "on_map"),
         ("up up up up", "1=2 3=4 1>3", with_network, "on_map"),  # The map has no arrows.
-        ("up up crashed", "1=2", with_network, "intact"),
+        ("up up crashed", "1=2", with_network, "on_map"),
         ("up up up", "1=2 1=3 2>3", with_working_links, "working"),
     ],
 )
@@ -92,8 +92,8 @@ def test_three_rows_show_the_broken_link_the_bridge_and_pre_vote() -> None:
         picture = story.act(number).end
 
         assert picture.broken or any(map(picture.is_cut, picture.rows))
-        has_message = any(it.stays for it in story.act(number).flights)
-        assert picture.intact == (() if has_message else (("n1", "n2"), ("n2", "n3")))
+        assert picture.on_map == (("n1", "n2"), ("n2", "n3"))
+        assert not any(it.key.startswith("link ") for it in Drawing(DARK).painting(picture).shapes())
         assert {"PreVote on" in it.remark for it in picture.rows} == {number >= switch}
 
 

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation with the broken links inside each part of the network."""
     act = _with_old_leader_in_front(act, beat, timeline)
-    return _with_room_for_messages(act.changed(lambda it: _with_links(it, timeline.state(it.position))))
+    return act.changed(lambda it: _with_links(it, timeline.state(it.position)))
 
 
 def _with_old_leader_in_front(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -34,12 +34,9 @@ def _with_old_leader_in_front(act: Act, beat: Beat, timeline: Timeline) -> Act:
     front = with_roles(act.end, {beat.node: "former"})
     has_follower = any(it.role == "follower" for it in front.rows)
     linked = _with_links(front, timeline.state(front.position))
-    has_room = has_follower and _with_network(act.end, timeline).intact
+    has_bridge = len(front.rows) == 3 and _with_network(replace(act.end, on_map=()), timeline).on_map
+    has_room = has_follower and has_bridge
     return replace(act, end=front) if has_room or any(it.avoids_links(linked) for it in act.flights) else act
-
-
-def _with_room_for_messages(act: Act) -> Act:
-    return act.changed(lambda it: replace(it, intact=())) if any(it.stays for it in act.flights) else act
 
 
 def with_working_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -85,8 +82,8 @@ def _with_links(picture: Picture, cluster: Cluster) -> Picture:
     are_broken_both_ways = broken and all(is_cut(a, b) and is_cut(b, a) for a, b in broken)
     if are_broken_both_ways and len(working) < comb(len(picture.rows), 2) / 2:
         return replace(picture, working=working)
-    if are_broken_both_ways and [it.status for it in picture.rows] == ["up"] * 3:  # More nodes have too many links.
-        picture = replace(picture, intact=working)
+    if are_broken_both_ways and [it.status for it in picture.rows] == ["up"] * 3:  # The map shows the bridge.
+        picture = replace(picture, on_map=working)
     # A single leader or candidate already shows its own broken links.
     in_front = [it for it in picture.rows if it.role != "follower"]
     single = in_front[0] if len(in_front) == 1 else None
@@ -104,12 +101,12 @@ def _one_way(broken: Iterable[tuple[str, str]], cluster: Cluster) -> tuple[tuple
 
 
 def with_network(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Show one broken link among three nodes, or a map for three or more broken links.
+    """Show a map for three or more broken links. Among three nodes, show one broken link and the map.
 
     Links across a partition line don't count. With too many nodes, or with a one-way link, nothing changes.
     """
     act = _with_old_leader_in_front(act, beat, timeline)
-    return _with_room_for_messages(act.changed(lambda it: _with_network(it, timeline)))
+    return act.changed(lambda it: _with_network(it, timeline))
 
 
 def _with_network(picture: Picture, timeline: Timeline) -> Picture:

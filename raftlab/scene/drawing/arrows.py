@@ -74,7 +74,7 @@ def link_points(layout: Layout, one: str, other: str) -> tuple[float, ...]:
     top, bottom = sorted((y1, y2))
     between = [it for it in layout.picture.rows if top <= layout.y[it.name] <= bottom]
     column = [it for it in between if layout.message_end(it)[1] == side1]
-    shortest = 200 if side1 < 0 and (one, other) in layout.picture.intact else 300  # A cross or a crown needs room.
+    shortest = 300  # A cross or a crown needs room.
     has_votes = layout.picture.arrows() or any(it.is_pre_candidate for it in column)
     if side1 > 0 and has_votes:  # The cross of a curve would lie on a vote's arrow.
         shortest = 260

@@ -124,8 +124,7 @@ def _links(layout: Layout) -> list[Shape]:
     hidden = {way for it in picture.lost_answers() for way in (it, it[::-1])}
     links = (it for it in picture.broken if it not in hidden)
     broken = {f"broken {a} {b}": link_points(layout, a, b) for a, b in links}  # not translated
-    has_election = picture.arrows() or picture.refused or any(it.asked for it in picture.bars)
-    working = picture.working or (() if has_election or picture.on_map else picture.intact)
+    working = picture.working
     if picture.working and picture.on_map and (layout.places.bars_on_top or draw_network(layout)):
         # The map has the same links. A phone lists them below the picture.
         working = ()

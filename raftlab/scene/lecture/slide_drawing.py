@@ -102,10 +102,7 @@ def _has_options_beside(scene: SlideScene) -> bool:
     picture, slide = scene.after, scene.slide
     has_label = any(it.is_real_candidate for it in picture.rows)
     is_free = len(picture.columns) <= COLUMNS and not (picture.bars or picture.client or picture.frames or has_label)
-    # Beside options, the cross of a broken link would touch the links that work.
-    has_room = (
-        is_free and not (picture.intact or picture.on_map or slide.text) and len(slide.sheet.rows) <= _SHORT_TABLE
-    )
+    has_room = is_free and not (picture.on_map or slide.text) and len(slide.sheet.rows) <= _SHORT_TABLE
     return bool(scene.question and scene.question.options and picture.rows and has_room)
 
 
