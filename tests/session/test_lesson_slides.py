@@ -1830,3 +1830,8 @@ def test_the_table_shows_no_answer_that_is_still_on_its_way() -> None:
     number = next(at for at, it in enumerate(show.beats) if it.sentence == "n1 answers Bob: `x=1`.")
 
     assert "got 1" not in words_on(LectureScreen(show.scene(number, show.reading_ms(number) + 100)))
+
+
+@pytest.mark.parametrize("name", ["partial-partitions", "final-exam"])
+def test_the_preview_of_a_step_shows_its_first_slide_and_so_gives_no_answer_away(name: str) -> None:
+    assert {part.open().show.best_scene().beat for part in parts_of(name)} == {0}

@@ -122,6 +122,10 @@ class SlideShow(SheetShow):
             beat.question, beat.wording.lead_in = slide.question, slide.lead_in
             beat.at_us = slide.moment[0].time_of(slide.moment[1]) if slide.moment else 0
 
+    def best_scene(self) -> Scene:
+        """Return the first slide without its question. A later slide could give the answer away."""
+        return replace(self.scene(0, self.result_ms(0)), question=None)
+
     def moment(self, number: int) -> tuple[Timeline, int] | None:
         return self.slides[number].moment
 
