@@ -87,10 +87,13 @@ class ActOrder:
             return stop
         if KINDS[beat.kind].sends:
             last = max(last, self._arrival(beat, following))
-        elif beat.is_about("elect.no") and following is not None and following.position > last:
+        elif beat.is_about("elect.no", "down.term") and following is not None and following.position > last:
             # Other voters get the same request at the same time. They must not keep their old term in the picture.
             answered = max(self._timeline.index_at(beat.at_us), self._last_vote(act.end, last, following.position))
-            last = max(last, min(answered, director.before(following.first_position)))
+            limit = director.before(following.first_position)
+            if beat.is_about("down.term") and following.is_about("elect.no", "stays"):  # It shows no new term.
+                limit = director.after(following.position)
+            last = max(last, min(answered, limit))
         end = self._moved(act.end, last)
         is_still = planned.start == planned.end and not act.flights
         act = Act(end if is_still else act.start, end, act.flights)

@@ -1835,3 +1835,9 @@ def test_the_table_shows_no_answer_that_is_still_on_its_way() -> None:
 @pytest.mark.parametrize("name", ["partial-partitions", "final-exam"])
 def test_the_preview_of_a_step_shows_its_first_slide_and_so_gives_no_answer_away(name: str) -> None:
     assert {part.open().show.best_scene().beat for part in parts_of(name)} == {0}
+
+
+def test_a_request_that_makes_a_leader_step_down_raises_the_other_nodes_term_on_the_same_slide() -> None:
+    slides = (it for it in slides_of("partial-partitions", "deaf-node") if "in n3's message" in it.sheet.sentence)
+
+    assert [[row.term for row in it.sheet.act.end.rows] for it in slides] == [[2, 2, 2], [5, 5, 5]]
