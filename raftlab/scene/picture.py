@@ -362,6 +362,7 @@ class Picture(Struct, frozen=True):
         one_way: For these pairs, `broken` or `working` means only the direction from the first to the second node.
         working: The links between these pairs of nodes work. If it has pairs, all other links are broken.
         on_map: This is like `working`, but the links appear on a small map beside the rows.
+        repaired: The beat has repaired these links of `on_map`, so the map highlights them.
         check: This check appears at the entry that the follower compares.
         waiting: These clients wait for an answer or have got it, although the beat isn't about them.
         tickets: In a lecture, the cluster has confirmed these commands to their buyers.
@@ -401,6 +402,7 @@ class Picture(Struct, frozen=True):
     one_way: tuple[tuple[str, str], ...] = ()
     working: tuple[tuple[str, str], ...] = ()
     on_map: tuple[tuple[str, str], ...] = ()
+    repaired: tuple[tuple[str, str], ...] = ()
     check: Check | None = None
     waiting: tuple[Client, ...] = ()
     tickets: tuple[str, ...] = ()

@@ -13,6 +13,7 @@ from raftlab.core.commands import Crash
 from raftlab.core.model import CRASHED
 from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK
+from raftlab.scene.drawing.network import draw_network
 from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
 from raftlab.scene.lecture.slides import Slide
@@ -1841,3 +1842,15 @@ def test_a_request_that_makes_a_leader_step_down_raises_the_other_nodes_term_on_
     slides = (it for it in slides_of("partial-partitions", "deaf-node") if "in n3's message" in it.sheet.sentence)
 
     assert [[row.term for row in it.sheet.act.end.rows] for it in slides] == [[2, 2, 2], [5, 5, 5]]
+
+
+def test_the_map_highlights_a_link_only_on_the_slide_of_its_repair() -> None:
+    def thick_links(slide: Slide) -> list[str]:
+        shapes = draw_network(Painting(DARK, slide.sheet.act.end, slide.sheet.act.end, WIDE))
+        return [it.key[-5:] for it in shapes if isinstance(it, Path) and it.line_width > 10]
+
+    found = {
+        it.sheet.sentence: links for it in slides_of("partial-partitions", "exam-repair") if (links := thick_links(it))
+    }
+
+    assert found == {"n3 reaches n4 again.": ["n3 n4"]}

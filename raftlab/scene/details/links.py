@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation with the broken links inside each part of the network."""
     act = _with_old_leader_in_front(act, beat, timeline)
-    return act.changed(lambda it: _with_links(it, timeline.state(it.position)))
+    return _with_repairs(act.changed(lambda it: _with_links(it, timeline.state(it.position))))
 
 
 def _with_old_leader_in_front(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -37,6 +37,13 @@ def _with_old_leader_in_front(act: Act, beat: Beat, timeline: Timeline) -> Act:
     has_bridge = len(front.rows) == 3 and _with_network(replace(act.end, on_map=()), timeline).on_map
     has_room = has_follower and has_bridge
     return replace(act, end=front) if has_room or any(it.avoids_links(linked) for it in act.flights) else act
+
+
+def _with_repairs(act: Act) -> Act:
+    """Highlight the links that the animation adds to its map."""
+    before = act.start.on_map
+    new = tuple(it for it in act.end.on_map if before and it not in before and it[::-1] not in before)
+    return replace(act, end=replace(act.end, repaired=new))
 
 
 def with_working_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -106,7 +113,7 @@ def with_network(act: Act, beat: Beat, timeline: Timeline) -> Act:
     Links across a partition line don't count. With too many nodes, or with a one-way link, nothing changes.
     """
     act = _with_old_leader_in_front(act, beat, timeline)
-    return act.changed(lambda it: _with_network(it, timeline))
+    return _with_repairs(act.changed(lambda it: _with_network(it, timeline)))
 
 
 def _with_network(picture: Picture, timeline: Timeline) -> Picture:

@@ -38,14 +38,17 @@ def draw_network(layout: Layout) -> list[Shape]:
     running = {row.name for row in picture.rows if row.status != "crashed"}
     found: list[Shape] = [Box("ground", 1, 0, 0, _WIDTH, _HEIGHT, 20, theme.lane)]
     found.append(draw_label("title", _WIDTH / 2, 38, tr("links that work"), 36, theme.ink))
-    found += (Path(f"{a} {b}", 1, (*at[a], *at[b]), theme.ink, 6) for a, b in picture.on_map if {a, b} <= running)
+    for a, b in (it for it in picture.on_map if {*it} <= running):
+        found.append(Path(f"{a} {b}", 1, (*at[a], *at[b]), theme.ink, 20 if (a, b) in picture.repaired else 6))
     radius, size = (38, 44) if len(ring) <= 6 else (33, 36)
     for row in picture.rows:
         rim = theme.bad if row.status == "crashed" else theme.ring if row.role == "leader" else theme.muted
         (x, y), name = at[row.name], short_name(row.name)
         fitting = max(36, size_to_fit(name, size, 1.6 * radius, bold=True))
-        found.append(Circle(row.name, 1, x, y, radius, theme.ground, rim, 6))
-        found.append(draw_label(f"{row.name} name", x, y + fitting / 3, name, fitting, theme.ink))
+        is_lit = row.name in running and any(row.name in it for it in picture.repaired)
+        fill, ink = (theme.ink, theme.ground) if is_lit else (theme.ground, theme.ink)
+        found.append(Circle(row.name, 1, x, y, radius, fill, rim, 6))
+        found.append(draw_label(f"{row.name} name", x, y + fitting / 3, name, fitting, ink))
     # Each place has its own keys. So the map fades to the other place, and doesn't move across a bar.
     return moved(found, places.margin, top, name=f"network {top} ")  # not translated
 
