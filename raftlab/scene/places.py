@@ -29,7 +29,8 @@ class Places(Struct, frozen=True):
 
     Followers are at `follower_x`, and leaders and candidates are at `leader_x`. Messages fly between these two columns.
     They begin and end about `message_gap` units away from a node. The logs begin at `log_x`. They have `columns`
-    entries, and each takes the width `column`. Only the layouts for a phone have their `bars_on_top`.
+    entries, and each takes the width `column`. With `is_narrow`, the layout is for a phone, or for one of two clusters
+    side by side. It has its bars above the rows, and no room at the left of the nodes.
     """
 
     width: int
@@ -43,7 +44,7 @@ class Places(Struct, frozen=True):
     bottom: float
     columns: int
     message_gap: float = 44
-    bars_on_top: bool = False
+    is_narrow: bool = False
 
     @property
     def right(self) -> float:
@@ -65,9 +66,7 @@ class Places(Struct, frozen=True):
 WIDE: Final = Places(
     WIDTH, MARGIN, bar_width=448, leader_x=612, follower_x=1076, log_x=1168, column=136, top=268, bottom=938, columns=5
 )
-_PHONE: Final = replace(
-    WIDE, width=820, margin=12, bar_width=796, leader_x=84, top=470, message_gap=4, bars_on_top=True
-)
+_PHONE: Final = replace(WIDE, width=820, margin=12, bar_width=796, leader_x=84, top=470, message_gap=4, is_narrow=True)
 _TO_LOG: Final = 92
 """A log begins this far from the middle of a follower."""
 

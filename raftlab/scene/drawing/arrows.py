@@ -170,7 +170,7 @@ def _arrow(layout: Layout, arrow: Arrow, left: float, right: float, colour: str)
 def draw_dots_to_log(layout: Layout, row: Row, y: float) -> Shape:
     """Draw dots from a node to its log. On a phone with timers, a candidate gets its label there instead."""
     start, end = layout.places.leader_x + layout.size(row) + 26, layout.places.follower_x + layout.radius
-    if row.is_real_candidate and row.time_left and layout.places.bars_on_top:
+    if row.is_real_candidate and row.time_left and layout.places.is_narrow:
         label = layout.picture.candidate_label
         size = size_to_fit(label, 36, end - start)
         return Text(f"{row.name} label", 1, start, baseline(y, size), label, size, layout.theme.muted)

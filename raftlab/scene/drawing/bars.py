@@ -29,7 +29,7 @@ _ABOVE_LISTS: Final = 86
 
 def draw_bars(layout: Layout) -> list[Shape]:
     """Draw all majority bars."""
-    return _bars_on_top(layout) if layout.places.bars_on_top else _bars_at_left(layout)
+    return _bars_on_top(layout) if layout.places.is_narrow else _bars_at_left(layout)
 
 
 def _bars_on_top(layout: Layout) -> list[Shape]:
@@ -154,7 +154,7 @@ def _bar(layout: Layout, bar: Bar, number: int, y: float, height: float, title: 
         size = size_to_fit(label, 40 if height > 60 else SMALLEST, places.bar_width, bold=True)
         baseline = top + height + over + size * 0.9
         x = places.margin
-        if places.bars_on_top and layout.has_rivals:
+        if places.is_narrow and layout.has_rivals:
             x += places.bar_width - width_of(label, size, bold=True)  # At the left, it would be on a rival's crown.
         found.append(Text(f"{key} label", 1, x, baseline, label, size, theme.ink, bold=True))
     return found
@@ -180,10 +180,10 @@ def draw_client(layout: Layout, client: Client) -> list[Shape]:
     x, y = layout.x(row), layout.y[client.node]
     name, has_line = client.name, not client.has_left
     with_node = tr("{client} (at {node})", client=name, node=row.name)
-    is_in_row = places.bars_on_top and row.role == "follower"
+    is_in_row = places.is_narrow and row.role == "follower"
     if is_in_row:
         name, way, has_line = with_node, (x, y, x, y), False
-    elif places.bars_on_top:
+    elif places.is_narrow:
         way = (x, places.top - 100, x, y - layout.size(row) - 60)
         above = layout.picture.rows[: layout.picture.rows.index(row)]
         if layout.picture.sides()[row.name] or any(layout.x(it) == x for it in above):

@@ -91,5 +91,5 @@ def _is_left_taken(layout: Layout, row: Row) -> bool:
     """Return whether something else needs the room at the left of a follower."""
     picture = layout.picture
     has_client = any(it.node == row.name for it in picture.clients)
-    has_bar = picture.bars and not layout.places.bars_on_top
+    has_bar = picture.bars and not layout.places.is_narrow
     return bool(has_bar or picture.is_asked or picture.arrows() or picture.is_cut(row) or row.fault or has_client)

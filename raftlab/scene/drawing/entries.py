@@ -43,7 +43,7 @@ def draw_cell(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
     if layout.shows_only_terms:
         return [box, draw_label(f"{key} text", x + width / 2, y + 12, str(term), 34, ink)]
     found: list[Shape] = [box]
-    if layout.are_rows_close or layout.places.bars_on_top:
+    if layout.are_rows_close or layout.places.is_narrow:
         cell = replace(cell, text=cell.skip_mark + cell.text)
     else:  # Inside the box, a request number is too small, and a "✗" looks like the key x.
         words = tr_as("entry", "skipped") if cell.is_skipped else ""
@@ -63,7 +63,7 @@ def draw_cell(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
         return [*found, *stripe, *_cell_text(layout, key, cell, x + left, y + above / 2, width - left, ink)]
     is_checked = layout.picture.check is not None and layout.picture.check.index == cell.index
     is_first = cell.starts_term or cell.index == layout.columns[0]
-    is_short = layout.places.bars_on_top and cell.command and len(cell.whole_label) <= 3  # Then the term fits.
+    is_short = layout.places.is_narrow and cell.command and len(cell.whole_label) <= 3  # Then the term fits.
     # Without room for the stripe, the term goes into a dark notch at the left.
     if not layout.picture.without_terms and (is_first or is_checked or is_short):
         notch = 36.0 if term < 10 else 56.0

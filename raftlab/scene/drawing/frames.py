@@ -72,7 +72,7 @@ class Drawing:
     def nodes(self, scene: Scene) -> Frame:
         """Return the shapes of the cluster and its messages, without the sentence, the question and the clock."""
         places = self._places(len(scene.after.columns))
-        hides_groups = places.bars_on_top and any(it.flight.is_slow for it in scene.flying)
+        hides_groups = places.is_narrow and any(it.flight.is_slow for it in scene.flying)
         if hides_groups != self._hides_groups:
             self._hides_groups, self._kept = hides_groups, []
         after = self._picture(scene.after, scene.after)
@@ -84,7 +84,7 @@ class Drawing:
         moving = without_covered_copies([(it.flight, *self._flying(it, scene)) for it in scene.flying])
         if moving and all(it.flight.kind == "entry" for it in scene.flying):
             remarks = (it for it in still if isinstance(it, Text) and it.key.endswith("remark"))
-            if any(it.x < places.follower_x for it in remarks) or (places.bars_on_top and scene.after.frames):
+            if any(it.x < places.follower_x for it in remarks) or (places.is_narrow and scene.after.frames):
                 moving = [it for it in moving if not is_trail(it)]  # A trail would cross these words.
         for flight, opacity in scene.fading:  # If the receiver moves, the message must not jump after it.
             shapes = draw_flying(self.painting(scene.before), Flying(flight, 1))[1]
@@ -116,7 +116,7 @@ class Drawing:
         places = self._places(len(picture.columns))
         if self._options_top:  # The options are below the picture, so they need no room at the left.
             places, picture = replace(places, bottom=self._options_top - 90), replace(picture, is_asked=False)
-        if self._hides_groups or (places.bars_on_top and picture.frames):  # A frame's label needs the same room.
+        if self._hides_groups or (places.is_narrow and picture.frames):  # A frame's label needs the same room.
             picture = picture.with_each_row(lambda it: replace(it, group=""))
         return Painting(self.theme, picture, later or picture, places)
 

@@ -232,7 +232,7 @@ class Layout:
     def _client_ends(self, row: Row) -> tuple[tuple[float, float], tuple[float, float]]:
         """Return the point at which a client's request begins, and the point at which it reaches the node."""
         x, y, radius = self.x(row), self.y[row.name], self.size(row)
-        if not self.places.bars_on_top:  # The message passes above the client's words.
+        if not self.places.is_narrow:  # The message passes above the client's words.
             return (380, y - 36), (x - radius - 90, y - 36)
         if row.role == "follower":
             return (80, y), (x - radius - 90, y)

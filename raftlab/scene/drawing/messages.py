@@ -57,7 +57,7 @@ def way_of(layout: Layout, flight: Flight) -> Curve | None:
     if _waits_at_follower(flight, way):  # The arrows share one stem, which passes left of the boxes.
         x = way.start_x - 0.7 * layout.places.message_gap
         return way._replace(start_x=x, out_x=x, out_y=way.end_y, in_x=x)
-    if flight.avoids_links(layout.picture) and not layout.places.bars_on_top:  # A phone has no room at the left.
+    if flight.avoids_links(layout.picture) and not layout.places.is_narrow:  # A phone has no room at the left.
         x, y = layout.places.leader_x - layout.radius - 24, way.start_y + copysign(56, way.end_y - way.start_y)
         end = 2 * layout.places.leader_x - way.end_x
         return Curve(x, y, x - 160, y, end - 160, way.end_y, end, way.end_y)
@@ -96,7 +96,7 @@ def draw_flying(layout: Layout, flying: Flying) -> tuple[Box | None, list[Shape]
     flight = flying.flight
     way = way_of(layout, flight)
     has_reached_client = flight.stays and flight.source == flight.target and flying.progress >= STAYS_AT
-    if way is None or (has_reached_client and layout.places.bars_on_top):  # The box would cover the client.
+    if way is None or (has_reached_client and layout.places.is_narrow):  # The box would cover the client.
         return None, []
     if flight.is_slow:  # It waits in its receiver's row. Between two rows, it could be for either node.
         y = way.start_y + (way.end_y - way.start_y) / ease(STAYS_AT)
@@ -106,7 +106,7 @@ def draw_flying(layout: Layout, flying: Flying) -> tuple[Box | None, list[Shape]
         cross = draw_cross(key, layout.theme, way.end_x, way.end_y)
         trail = [Path(key, 1, points_of(way), colour, 5), faded(cross, flying.progress / STAYS_AT)]
         flying = replace(flying, progress=flying.progress * 0.3)  # The box must not cover the cross.
-    elif flight.stays and flight.source == flight.target and not layout.places.bars_on_top:
+    elif flight.stays and flight.source == flight.target and not layout.places.is_narrow:
         back = 20 if flight.back else -20
         trail = arrow_shapes(key, way, (way.end_x - back, way.end_y), back, colour)
         flying = replace(flying, progress=flying.progress * 0.6)  # The box must not cover the arrow's head.

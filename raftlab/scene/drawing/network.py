@@ -24,7 +24,7 @@ _TOPS: Final = (736, 210, 472)
 def draw_network(layout: Layout) -> list[Shape]:
     """Draw the nodes in a ring, with a line for each working link. Draw nothing if the left side has no room."""
     picture, places, theme = layout.picture, layout.places, layout.theme
-    if not picture.on_map or picture.is_asked or places.bars_on_top or places.bar_width < _WIDTH:
+    if not picture.on_map or picture.is_asked or places.is_narrow or places.bar_width < _WIDTH:
         return []
     free, room = layout.free_place(places.bottom, beside_nodes=True)
     top = next((it for it in _TOPS if free <= it <= free + room - _HEIGHT), None)

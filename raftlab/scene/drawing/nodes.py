@@ -43,7 +43,7 @@ def draw_role(layout: Layout, row: Row, y: float) -> list[Shape]:
 
 def has_times_at_nodes(layout: Layout) -> bool:
     """Return whether the picture is about the race of the timers, and each time has room right beside its node."""
-    is_free = not (layout.picture.has_logs or layout.picture.arrows() or layout.places.bars_on_top)
+    is_free = not (layout.picture.has_logs or layout.picture.arrows() or layout.places.is_narrow)
     return is_free and any(it.runs_out_next for it in layout.picture.rows)
 
 

@@ -89,7 +89,7 @@ def _partition_lines(layout: Layout, bars: list[Shape]) -> list[Shape]:
     for place in picture.cuts:
         y, left, right = layout.cut_y(place), places.margin, float(places.right)
         is_crossing = any(top - 12 < y < bottom + 12 for top, bottom in covered)
-        if is_crossing and not places.bars_on_top:
+        if is_crossing and not places.is_narrow:
             left += places.bar_width + 24
         if place == picture.cuts[0]:
             found.append(Text("cut words", 1, right, y + 13, tr("no connection"), 36, red, "end"))
@@ -110,7 +110,7 @@ def _voter_lists(layout: Layout) -> list[Shape]:
 def _about_terms(layout: Layout) -> list[Shape]:
     """On a phone, low rows have no room for the word "term". So explain their numbers below the last row."""
     picture, places = layout.picture, layout.places
-    if not (places.bars_on_top and layout.has_pills) or picture.without_terms or picture.has_ballots or picture.check:
+    if not (places.is_narrow and layout.has_pills) or picture.without_terms or picture.has_ballots or picture.check:
         return []
     words = tr("A small number is the term of that node or entry.")
     size = size_to_fit(words, 34, places.right - places.margin)
@@ -125,7 +125,7 @@ def _links(layout: Layout) -> list[Shape]:
     links = (it for it in picture.broken if it not in hidden)
     broken = {f"broken {a} {b}": link_points(layout, a, b) for a, b in links}  # not translated
     working = picture.working
-    if picture.working and picture.on_map and (layout.places.bars_on_top or draw_network(layout)):
+    if picture.working and picture.on_map and (layout.places.is_narrow or draw_network(layout)):
         # The map has the same links. A phone lists them below the picture.
         working = ()
     return [
@@ -150,10 +150,10 @@ def _broken_link(layout: Layout, key: str, points: tuple[float, ...]) -> list[Sh
 
 def _clients(layout: Layout) -> list[Shape]:
     """Draw the clients that have room. On a phone, a bar takes the main client's place, and no other client fits."""
-    picture, is_phone, found = layout.picture, layout.places.bars_on_top, list[Shape]()
-    if picture.client and picture.client.node in layout.y and not (is_phone and picture.bars):
+    picture, is_narrow, found = layout.picture, layout.places.is_narrow, list[Shape]()
+    if picture.client and picture.client.node in layout.y and not (is_narrow and picture.bars):
         found += draw_client(layout, picture.client)
-    for client in () if is_phone else picture.waiting:
+    for client in () if is_narrow else picture.waiting:
         if all(abs(layout.bar_y(it) - layout.y[client.node]) > CLIENT_ROOM for it in picture.bars):
             found += draw_client(layout, client)
     return found
