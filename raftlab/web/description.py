@@ -7,6 +7,7 @@ from itertools import pairwise
 from typing import Final
 
 from raftlab.language import listed, sentences, tr, tr_count
+from raftlab.scene.drawing import label_keys
 from raftlab.scene.drawing.logs import last_terms
 from raftlab.scene.lecture.tickets import ticket_labels
 from raftlab.scene.picture import NO, UNTOLD, WRONG_COMMIT, Picture, Row
@@ -67,18 +68,18 @@ def missing_labels(shown: Picture, drawn: Collection[str]) -> Iterator[str]:
         yield from (tr("The last entries:"), f"{one} {'>' if sides[0] > sides[1] else '<'} {other}")
     nodes: dict[str, list[str]] = {}  # Nodes with the same label share one line.
     for name, reason in shown.reasons:
-        if reason != NO and f"{name} refusal text 1" not in drawn:  # not translated
+        if reason != NO and label_keys.tag_line(label_keys.refusal(name), 1) not in drawn:
             nodes.setdefault(reason, []).append(name)
-    for name in (it for it in shown.late_voters if f"{it} late vote" not in drawn):  # not translated
+    for name in (it for it in shown.late_voters if label_keys.late_vote(it) not in drawn):
         nodes.setdefault(tr("yes (late)"), []).append(name)
     for row in shown.rows:
-        if row.group and {f"{row.name} group", f"{row.name} group 0"}.isdisjoint(drawn):  # not translated
+        if row.group and {label_keys.group(row.name), label_keys.group_line(row.name, 0)}.isdisjoint(drawn):
             nodes.setdefault(row.group, []).append(row.name)
     for label, names in nodes.items():
         yield tr("{node}: {quotation}", node=listed(names), quotation=f"“{label}”")
     deleted: dict[tuple[str, ...], list[str]] = {}
     for name in dict(shown.deleted):
-        if f"{name} deleted" not in drawn:  # not translated
+        if label_keys.deleted(name) not in drawn:
             deleted.setdefault(tuple(str(it.index) for node, it in shown.deleted if node == name), []).append(name)
     for indices, names in deleted.items():
         entries = listed(indices) if len(indices) < 3 else f"{indices[0]}–{indices[-1]}"
@@ -88,9 +89,9 @@ def missing_labels(shown: Picture, drawn: Collection[str]) -> Iterator[str]:
         )  # fmt: skip
     running = {it.name for it in shown.rows if it.status != "crashed"}
     links = [f"{one}–{other}" for one, other in shown.on_map if {one, other} <= running]
-    if links and not any(it.startswith("network ") for it in drawn):  # not translated
+    if links and not any(it.startswith(label_keys.MAP) for it in drawn):
         yield tr("{node}: {quotation}", node=tr("links that work"), quotation=", ".join(links))
-    for client in (it for it in shown.clients if f"client {it.name} name" not in drawn):  # not translated
+    for client in (it for it in shown.clients if label_keys.client_name(it.name) not in drawn):
         name = client.name if client.has_left else tr("{client} (at {node})", client=client.name, node=client.node)
         yield tr("{node}: {quotation}", node=name, quotation=client.words)
 

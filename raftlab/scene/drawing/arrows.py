@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.language import tr
 from raftlab.scene.colours import term_line
+from raftlab.scene.drawing import label_keys
 from raftlab.scene.drawing.layout import CROWN_ROOM, Layout
 from raftlab.scene.drawing.parts import arrow_shapes, draw_cross, draw_tag, draw_tall_tag, points_of, tag_width
 from raftlab.scene.measure import baseline, size_to_fit, two_lines
@@ -16,7 +17,7 @@ from raftlab.scene.shapes import DASHED, DOTTED, Path, Shape, Text
 if TYPE_CHECKING:
     from raftlab.scene.picture import Arrow, Row
 
-_TAGS: Final = {ASK: "request", YES: "vote", NO: "refusal"}
+_TAG_KEYS: Final = {ASK: label_keys.request, YES: label_keys.vote, NO: label_keys.refusal}
 
 
 def draw_link_head(layout: Layout, source: str, target: str) -> Path:
@@ -111,7 +112,7 @@ def draw_arrows(layout: Layout) -> list[Shape]:
         left = layout.places.leader_x + layout.half_width(layout.rows[arrow.candidate]) + 20
         right = layout.places.follower_x - layout.half_width(voter) - 20
         colour = theme.muted if arrow.text == NO else term_line(arrow.term, theme)
-        key, width = f"{voter.name} {_TAGS[arrow.text]}", tag_width(arrow.label)  # not translated
+        key, width = _TAG_KEYS[arrow.text](voter.name), tag_width(arrow.label)
         longer = _longer_label(layout, arrow)
         wider = max(map(tag_width, longer), default=0)
         if longer and layout.row_height >= 100 and right - left - wider >= 54:
@@ -127,7 +128,7 @@ def draw_arrows(layout: Layout) -> list[Shape]:
         if right - left >= 50:
             lines += _arrow(layout, arrow, left, right, colour)
     for name in layout.picture.late_voters if labels and layout.row_height >= 100 else ():
-        text, key = tr("yes (late)"), f"{name} late vote"  # not translated
+        text, key = tr("yes (late)"), label_keys.late_vote(name)
         right = layout.places.follower_x - layout.half_width(layout.rows[name]) - 20
         x = right - max(map(tag_width, two_lines(text))) / 2
         labels[name] = draw_tall_tag(key, theme, x, layout.y[name], two_lines(text), theme.faint)
@@ -142,7 +143,7 @@ def _earlier_vote(layout: Layout, refusal: Arrow, left: float, right: float) -> 
         return []
     rival_y, colour, width = layout.y[bar.node], term_line(bar.term, layout.theme), tag_width(YES)
     y += copysign(80, rival_y - y)
-    key, tag_key = f"arrow {bar.node} {voter} {YES}", f"{voter} {_TAGS[YES]}"  # not translated
+    key, tag_key = f"arrow {bar.node} {voter} {YES}", label_keys.vote(voter)  # not translated
     arrow = arrow_shapes(key, curve(left + 20, rival_y, right - width - 4, y), (left, rival_y), 20, colour)
     return arrow + draw_tag(tag_key, layout.theme, right - width / 2, y, 56, YES, colour)
 
@@ -217,14 +218,14 @@ def curve(left: float, left_y: float, right: float, right_y: float) -> tuple[flo
 def draw_ignored(layout: Layout, row: Row, y: float) -> list[Shape]:
     """Write beside a node that it ignores a vote request. This is for a node whose arrow has no label."""
     x = layout.x(row) + layout.message_end(row)[1] * (layout.half_width(row) + 20 + tag_width(IGNORED) / 2)
-    key = f"{row.name} {_TAGS[ASK]}"
+    key = label_keys.request(row.name)
     return draw_tag(key, layout.theme, x, y, min(60, layout.cell_height), IGNORED, layout.theme.muted)
 
 
 def draw_refusal(layout: Layout, row: Row, y: float) -> list[Shape]:
     """Draw the answer "no" beside a node, on the side where its messages leave."""
     x = layout.x(row) + layout.message_end(row)[1] * (layout.half_width(row) + 62)
-    key, colour = f"{row.name} refusal", layout.theme.muted  # not translated
+    key, colour = label_keys.refusal(row.name), layout.theme.muted
     asking = [it for it in layout.picture.bars if it.has_votes and it.node in layout.y and it.node != row.name]
     arrow = list[Shape]()
     if row.role != "follower" and len(asking) == 1 and layout.rows[asking[0].node].role != "follower":

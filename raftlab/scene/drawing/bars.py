@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from raftlab.core.quorum import majority
 from raftlab.language import tr
 from raftlab.scene.colours import mix, term_colour, term_line
+from raftlab.scene.drawing import label_keys
 from raftlab.scene.drawing.layout import SMALLEST, Layout
 from raftlab.scene.drawing.parts import draw_ballot, draw_label, inner_edges
 from raftlab.scene.measure import size_to_fit, width_of
@@ -201,7 +202,7 @@ def draw_client(layout: Layout, client: Client) -> list[Shape]:
         *line,
         Circle(f"{key} head", 1, 112, y - 24, 16.5, "", theme.ink, 5),
         Path(f"{key} body", 1, body, theme.ink, 5),
-        Text(f"{key} name", 1, 166, y - 10, name, 38, theme.ink, bold=True),
+        Text(label_keys.client_name(client.name), 1, 166, y - 10, name, 38, theme.ink, bold=True),
         Text(f"{key} words", 1, 166, y + 34, client.words, SMALLEST, colour),
     ]
     if not is_in_row:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.language import tr, tr_count
+from raftlab.scene.drawing import label_keys
 from raftlab.scene.drawing.entries import draw_crossed_out
 from raftlab.scene.drawing.layout import SMALLEST, WITH_STRIPE, Layout
 from raftlab.scene.measure import width_of
@@ -43,10 +44,12 @@ def draw_deleted(layout: Layout, row: Row, y: float) -> list[Shape]:
     x, is_last = layout.entry_x(cells[-1].index + 1) + 6, all(it.index <= cells[-1].index for it in row.log)
     labels = (tr("deleted"),) if is_lowest else (tr("deleted on {node}", node=row.name), tr("deleted"))
     if is_last and (label := next((it for it in labels if x + width_of(it, 32) <= layout.places.right), "")):
-        found.append(Text(f"{row.name} deleted", 1, x, y + 11, label, 32, layout.theme.bad))
+        found.append(Text(label_keys.deleted(row.name), 1, x, y + 11, label, 32, layout.theme.bad))
     elif is_lowest and not has_check and cells[0].index > layout.columns[0]:
         x = layout.entry_x(cells[0].index) - 12
-        found.append(Text(f"{row.name} deleted", 1, x, y + 11, f"{tr('deleted')} →", 32, layout.theme.bad, "end"))
+        found.append(
+            Text(label_keys.deleted(row.name), 1, x, y + 11, f"{tr('deleted')} →", 32, layout.theme.bad, "end")
+        )
     return found
 
 
@@ -66,7 +69,7 @@ def _deleted_beside(layout: Layout, row: Row, cells: list[Cell], y: float) -> li
     free = places.leader_x + 40 if is_near else places.margin
     if left < free or _is_left_taken(layout, row):
         return []
-    label = Text(f"{row.name} deleted", 1, start, y + 13, word, SMALLEST, layout.theme.bad)
+    label = Text(label_keys.deleted(row.name), 1, start, y + 13, word, SMALLEST, layout.theme.bad)
     found: list[Shape] = [label] if start >= free else []  # Above a crown, it would seem to label the leader.
     if found and len(cells) == 1 and layout.cell_height >= WITH_STRIPE:  # The entry is far from its column.
         words = tr("entry {index}", index=cells[0].index)
@@ -84,7 +87,7 @@ def _count_beside(layout: Layout, row: Row, count: int, y: float) -> list[Shape]
     end = layout.x(row) - layout.half_width(row) - 16
     if end - width_of(words, SMALLEST) < layout.places.margin or _is_left_taken(layout, row):
         return []
-    return [Text(f"{row.name} deleted", 1, end, y + 13, words, SMALLEST, layout.theme.bad, "end")]
+    return [Text(label_keys.deleted(row.name), 1, end, y + 13, words, SMALLEST, layout.theme.bad, "end")]
 
 
 def _is_left_taken(layout: Layout, row: Row) -> bool:

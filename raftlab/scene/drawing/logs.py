@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.language import listed, tr, tr_as
 from raftlab.scene.colours import term_line
+from raftlab.scene.drawing import label_keys
 from raftlab.scene.drawing.deleted import draw_deleted, has_deleted_below
 from raftlab.scene.drawing.layout import ENTRY_GAP, SMALLEST, Layout
 from raftlab.scene.drawing.nodes import draw_beside
@@ -154,7 +155,7 @@ def draw_group(layout: Layout, row: Row, y: float) -> list[Shape]:
     lines = [group] if width_of(group, 36) <= 152 else two_lines(group)
     x, top = layout.after_logs_x + 10, y + 32 - 20 * len(lines)
     return [
-        Text(f"{row.name} group {place}", 1, x, top + 40 * place, line, 36, layout.theme.ink)
+        Text(label_keys.group_line(row.name, place), 1, x, top + 40 * place, line, 36, layout.theme.ink)
         for place, line in enumerate(lines)
     ]
 
@@ -172,7 +173,7 @@ def _group_at_left(layout: Layout, row: Row, y: float) -> list[Shape]:
         x = max(x, min(layout.x(row) + layout.half_width(row) + 24 + width, layout.places.log_x - 12))
     return [
         Box(f"{row.name} group gap", 1, x - width - 12, y - 5, width + 20, 10, 0, layout.theme.ground),  # Hides dots.
-        Text(f"{row.name} group", 1, x, y + 12, row.group, size, layout.theme.ink, "end"),
+        Text(label_keys.group(row.name), 1, x, y + 12, row.group, size, layout.theme.ink, "end"),
     ]
 
 

@@ -8,6 +8,7 @@ from math import cos, sin, tau
 from typing import TYPE_CHECKING, Final
 
 from raftlab.language import tr
+from raftlab.scene.drawing import label_keys
 from raftlab.scene.drawing.parts import draw_label
 from raftlab.scene.measure import size_to_fit
 from raftlab.scene.shapes import Box, Circle, Path, Shape, moved
@@ -50,7 +51,7 @@ def draw_network(layout: Layout) -> list[Shape]:
         found.append(Circle(row.name, 1, x, y, radius, fill, rim, 6))
         found.append(draw_label(f"{row.name} name", x, y + fitting / 3, name, fitting, ink))
     # Each place has its own keys. So the map fades to the other place, and doesn't move across a bar.
-    return moved(found, places.margin, top, name=f"network {top} ")  # not translated
+    return moved(found, places.margin, top, name=f"{label_keys.MAP}{top} ")
 
 
 @lru_cache(maxsize=16)

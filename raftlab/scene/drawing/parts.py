@@ -6,6 +6,7 @@ from operator import mul
 from typing import TYPE_CHECKING
 
 from raftlab.scene.colours import mix, term_colour, term_line
+from raftlab.scene.drawing import label_keys
 from raftlab.scene.measure import size_to_fit, width_of
 from raftlab.scene.shapes import Box, Path, Shape, Text, moved
 from raftlab.scene.short_names import short_name
@@ -57,7 +58,9 @@ def draw_tall_tag(key: str, theme: Theme, x: float, y: float, lines: list[str], 
     """Draw a box like `draw_tag`, with two lines of text. Its middle is at (x, y)."""
     width = max(map(tag_width, lines))
     box = Box(key, 1, x - width / 2, y - 46, width, 92, 11, theme.ground, colour, 4)
-    labels = (draw_label(f"{key} text {at}", x, y - 7 + 38 * at, it, 36, theme.ink) for at, it in enumerate(lines))
+    labels = (
+        draw_label(label_keys.tag_line(key, at), x, y - 7 + 38 * at, it, 36, theme.ink) for at, it in enumerate(lines)
+    )
     return [box, *labels]
 
 
