@@ -206,7 +206,7 @@ def _links(painting: Painting, shown: Picture, click: Callable[[str, str, bool],
     # Beside the working links, it would look like one more of them.
     clients = {it.node for it in shown.clients}
     has_words = any(it.group or it.name in clients for it in shown.rows if it.role == "follower")
-    has_labels = shown.arrows() or shown.deleted or shown.frames or has_words or shown.working
+    has_labels = shown.arrows() or shown.deleted or shown.frames or has_words or shown.working or shown.on_map
     for start, stop in pairwise((0, *shown.cuts, len(shown.rows))):
         side = shown.rows[start:stop]
         for leader, row in product(side, side):

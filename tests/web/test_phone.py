@@ -49,8 +49,9 @@ def test_no_line_crosses_the_label_of_a_frame():
     assert [key for _, key, *_ in reader.now["draw The cluster moving"] if " way" in key] == []
 
 
-def test_no_clickable_link_is_visible_behind_the_label_of_a_frame():
-    reader = Reader("#/watch/joint-consensus?step=3", width=390, height=844)
+@pytest.mark.parametrize("address", ["joint-consensus?step=3", "bridge-partition?step=2"])
+def test_no_clickable_link_is_visible_beside_a_frame_or_a_list_of_links(address):
+    reader = Reader(f"#/watch/{address}", width=390, height=844)
 
     assert {it.attributes.get("class") for it in reader.view.walk() if it.tag == "g"} == {"hidden"}
 
