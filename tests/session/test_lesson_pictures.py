@@ -1959,3 +1959,14 @@ def test_the_captions_of_a_read_name_the_person_in_the_picture() -> None:
         "Alice asks n1 for the value of `lock`.",
         "n1 answers Alice: `lock` doesn't exist.",
     ]
+
+
+def test_a_hint_disappears_when_the_learner_has_followed_it() -> None:
+    controls = LessonControls(at("etcd-from-zero", 7).play, Mock())
+    controls.hint()
+
+    controls.move("del")
+
+    assert controls.hints == []
+    controls.reset()
+    assert controls.hints == ["Hint: The file must get smaller. Begin with the useless keys."]

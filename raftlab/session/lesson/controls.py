@@ -311,7 +311,7 @@ class LessonControls:
         """Show one more hint."""
         self.message = ""
         if self.play.hint() is None:
-            self.message = tr("There are no more hints.") if self.play.hints_shown else tr("This step has no hints.")
+            self.message = tr("There are no more hints.") if self.play.step.hints else tr("This step has no hints.")
 
     def solve(self) -> None:
         self.typed = ""

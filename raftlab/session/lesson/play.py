@@ -177,8 +177,8 @@ class LessonPlay:
 
     @property
     def hints_shown(self) -> tuple[str, ...]:
-        """Return the hints that the learner has asked for."""
-        return tuple(self._words.hints[it] for it in self._current.judge.hints_shown)
+        """Return the hints that the learner has asked for, and still needs."""
+        return tuple(self._words.hints[it] for it in self._current.judge.hints_shown if self._needs_hint(it))
 
     @property
     def solution_shown(self) -> bool:
@@ -199,13 +199,16 @@ class LessonPlay:
         return len(self._next_hints())
 
     def _next_hints(self) -> list[int]:
-        """Return the indices of the unseen hints, without the hints about things that this try has already done."""
-        left = set(range(len(self._words.hints))).difference(self._current.judge.hints_shown)
-        on_board = self.step.focus == self.step.board
-        for index, query in enumerate(self.step.skip_hints if self.verdict is None else ()):
-            if query.holds_with(self.boards[-1].facts()) if on_board else query.holds(self.session.state()):
-                left.discard(index)
-        return sorted(left)
+        """Return the indices of the unseen hints that the learner still needs."""
+        seen = self._current.judge.hints_shown
+        return [it for it in range(len(self._words.hints)) if it not in seen and self._needs_hint(it)]
+
+    def _needs_hint(self, index: int) -> bool:
+        """Return False if a hint is about something that this try has already done."""
+        if self.verdict is not None or index >= len(self.step.skip_hints):
+            return True
+        query, on_board = self.step.skip_hints[index], self.step.focus == self.step.board
+        return not (query.holds_with(self.boards[-1].facts()) if on_board else query.holds(self.session.state()))
 
     @property
     def verdict(self) -> Verdict | None:
