@@ -1970,3 +1970,12 @@ def test_a_hint_disappears_when_the_learner_has_followed_it() -> None:
     assert controls.hints == []
     controls.reset()
     assert controls.hints == ["Hint: The file must get smaller. Begin with the useless keys."]
+
+
+def test_the_counter_of_a_waiting_entry_begins_with_the_leader() -> None:
+    (show := at("etcd-from-zero", 5)).solve()
+    story = show.players[0].show
+
+    (act,) = (story.act(number) for number, it in enumerate(story.beats) if it.kind == "entry.wait")
+
+    assert [it.label for it in (*act.start.bars, *act.end.bars)] == ["1 of 2 confirmed"] * 2

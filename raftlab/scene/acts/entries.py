@@ -60,7 +60,9 @@ def show_waiting_entries(director: Director, beat: WaitingEntries) -> Act:
     answering = [it.target for it in sent if cluster.nodes[it.target].stalled_us <= beat.at_us]
     bars = director.entry_bars(cluster, node, (node, *answering), beat.index)
     answers = answer_flights(answering, node, bars[0].term, ROUND_TRIP_MS)
-    act = Act(act.start, replace(act.end, bars=bars), sent + answers)
+    # This beat is about the missing followers. So the leader counts at once, although its disk needs a moment.
+    start = replace(act.start, bars=director.entry_bars(cluster, node, (node,), beat.index))
+    act = Act(start, replace(act.end, bars=bars), sent + answers)
     if not beat.client or len(bars) > 1:  # Two bars leave no room for the client.
         return act
     client = client_of(beat.client, tr_as("client", "waits"), node)
