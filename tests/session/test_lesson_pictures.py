@@ -1927,7 +1927,7 @@ def test_a_removed_node_has_another_label_than_a_learner() -> None:
 
     labels = {it.name: it.group for it in show.players[0].scene().after.rows}  # The change isn't committed yet.
 
-    assert (labels["n3"], labels["n4"]) == ("not in the cluster", "not a voter")
+    assert (labels["n3"], labels["n4"]) == ("not in the cluster", "learner")
 
 
 def test_the_lease_is_beside_the_leader_and_not_among_the_entries() -> None:

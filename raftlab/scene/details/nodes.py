@@ -62,7 +62,9 @@ def with_voter_roles(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
     def label(row: Row, config: Config | None) -> str:
         if row.is_learner:
-            is_outside = config is not None and row.name not in (*voters_of(config), *config.learners)
+            if config is not None and row.name in config.learners:
+                return tr("learner")
+            is_outside = config is not None and row.name not in voters_of(config)
             return tr("not in the cluster") if is_outside else tr("not a voter")
         if config is None or not config.outgoing:
             return ""
