@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from raftlab.core.model import CRASHED
 from raftlab.language import tr, tr_as
 
 if TYPE_CHECKING:
@@ -85,5 +84,5 @@ CLUSTER_KEYS: Final = {
 
 
 def is_first_start(cluster: Cluster) -> bool:
-    """Return whether the key for a restart can only start a node that has never run. Its label then says "start"."""
-    return {it.never_ran for it in cluster.nodes.values() if it.status is CRASHED} == {True}
+    """Return whether the key for a restart can start a node that has never run. Its label then says "start"."""
+    return any(it.never_ran for it in cluster.nodes.values())

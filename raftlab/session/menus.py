@@ -13,6 +13,7 @@ from raftlab.core.operations import Opaque, parse
 from raftlab.language import tr
 from raftlab.session.actions import ACTIONS, next_value, node_refusal, present, refusal, why_not
 from raftlab.session.changes import OFFERED, link_changes, link_delay, link_state, parameter_change, parameter_text
+from raftlab.session.cluster_keys import is_first_start
 from raftlab.session.drafts import Cut, Membership
 from raftlab.session.questions import AnswerCheck, Choice, Field, Option, Writing
 from raftlab.view.looks import GLYPHS, Look, look_of, state_word, word_for
@@ -90,7 +91,10 @@ class Menus:
             self._display.refused(tr("There is no crashed node now."))
         else:
             undamaged = (it for it in crashed if not self._cluster.nodes[it].torn)
-            self._choose_node(tr("Which node should restart?"), Restart, next(undamaged, None))
+            question = (
+                tr("Which node should start?") if is_first_start(self._cluster) else tr("Which node should restart?")
+            )
+            self._choose_node(question, Restart, next(undamaged, None))
 
     def pause(self) -> None:
         """Ask which node pauses, or which paused node runs again."""

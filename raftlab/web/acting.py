@@ -120,7 +120,8 @@ class Acting:
         if question is not None:
             return None
         if row.status == "crashed" and self.offers("restart"):
-            return tr("Restart {name}", name=name), partial(self._click, Restart(name))
+            label = tr("Start {name}", name=name) if row.never_ran else tr("Restart {name}", name=name)
+            return label, partial(self._click, Restart(name))
         if row.status == "paused" and self.offers("resume"):
             return tr("Let {name} run again", name=name), partial(self._click, Resume(name))
         if row.status != "crashed" and self.offers("crash"):

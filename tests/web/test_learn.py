@@ -35,9 +35,10 @@ def test_the_buttons_lead_through_a_lesson_and_to_the_next_one(name):
 def test_the_button_says_start_if_the_node_has_never_run():
     assert "Start a node" in at("etcd-from-zero", "recover").view.text
     assert "Restart a node" in at("snapshots", "border").view.text
-    assert (
-        "Restart a node" in at("single-server-changes", "exam-replace").view.text
-    )  # n3 has crashed, and n4 has never run.
+    learner = at("single-server-changes", "exam-replace")  # n3 has crashed, and n4 has never run.
+    assert {"Restart n3", "Start n4"} <= {it.attributes.get("aria-label") for it in learner.view.walk()}
+    learner.use("Start a node")
+    assert "Which node should start?" in learner.view.text
 
 
 def test_the_exam_ends_with_a_report():
