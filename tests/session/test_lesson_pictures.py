@@ -1979,3 +1979,13 @@ def test_the_counter_of_a_waiting_entry_begins_with_the_leader() -> None:
     (act,) = (story.act(number) for number, it in enumerate(story.beats) if it.kind == "entry.wait")
 
     assert [it.label for it in (*act.start.bars, *act.end.bars)] == ["1 of 2 confirmed"] * 2
+
+
+@pytest.mark.parametrize("width", [80, 98, 110])
+def test_the_nodes_keep_their_labels_during_a_vote(width: int) -> None:
+    (show := at("joint-consensus", 7)).solve()
+    story = show.players[0].show
+
+    for beat in range(len(story.beats)):
+        lines = CellDrawing(width, 16, DARK).draw(story.scene(beat, story.result_ms(beat))).lines()
+        assert "".join(lines).count("removed, unaware") == 2

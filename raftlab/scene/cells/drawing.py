@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.widths import cells, cut, wrap
 from raftlab.language import tr
 from raftlab.scene.cells.canvas import BOLD, Canvas, between
-from raftlab.scene.cells.logs import paint_labels_beside_nodes
+from raftlab.scene.cells.logs import paint_groups_beside_votes, paint_labels_beside_nodes
 from raftlab.scene.cells.nodes import paint_node
 from raftlab.scene.cells.options import paint_options
 from raftlab.scene.cells.painting import Painting
@@ -66,6 +66,9 @@ class CellDrawing:
                 paint_arrows(painting)
         elif (painting.picture.broken or painting.picture.working) and not (is_sliding or scene.question or has_pair):
             paint_links(painting)  # One message covers only a part of a link.
+        has_votes = painting.picture.arrows() or (scene.flying and any(it.has_votes for it in painting.picture.bars))
+        if has_votes and not (is_sliding or scene.question):
+            paint_groups_beside_votes(painting)
         paint_flights(painting, [it for it in scene.flying if not (it.flight.stays and is_sliding)])
         if scene.question is not None and not is_sliding:
             paint_options(painting, scene.question, scene.lit, is_revealed=scene.is_revealed)

@@ -191,6 +191,17 @@ def paint_labels_beside_nodes(painting: Painting) -> None:
             canvas.text(x, y, label, painting.palette.bad)
 
 
+def paint_groups_beside_votes(painting: Painting) -> None:
+    """If a group has no room after a log, write it at the left of the votes, with the node's name."""
+    for row in painting.picture.rows:
+        if row.group and not _group_after_log(painting, row):
+            label, y = tr("{node}: {quotation}", node=row.name, quotation=row.group), painting.y[row.name]
+            x = painting.places.message_columns[0] - 1 - cells(label)
+            y += 0 if row.role == "follower" else 1 + painting.places.edge  # A candidate itself is in this place.
+            if x >= 0 and painting.canvas.is_free(x, y, cells(label)):
+                painting.canvas.text(x, y, label, painting.palette.muted)
+
+
 def paint_check(painting: Painting, check: Check) -> None:
     """Write the leader's question above or below the entry that the follower compares, if a line is free there."""
     places, y = painting.places, painting.y[check.node]
