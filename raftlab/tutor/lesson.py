@@ -107,6 +107,7 @@ class Lesson(Struct, frozen=True):
     shows_commit_news: bool = False
     hides_terms: bool = False
     has_short_commits: bool = False
+    hides_empty_entries: bool = False
 
     @property
     def exam(self) -> tuple[LessonStep, ...]:

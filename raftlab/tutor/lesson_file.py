@@ -30,6 +30,7 @@ _SWITCHES = {
     "log-checks": "shows_checks",
     "commit-news": "shows_commit_news",
     "hide-terms": "hides_terms",
+    "hide-empty-entries": "hides_empty_entries",
     "short-commits": "has_short_commits",
 }
 

@@ -1989,3 +1989,14 @@ def test_the_nodes_keep_their_labels_during_a_vote(width: int) -> None:
     for beat in range(len(story.beats)):
         lines = CellDrawing(width, 16, DARK).draw(story.scene(beat, story.result_ms(beat))).lines()
         assert "".join(lines).count("removed, unaware") == 2
+
+
+def test_a_lesson_can_hide_the_logs_until_an_entry_is_not_empty() -> None:
+    assert not any("–" in it for it in pictures("a-real-outage", 7))
+    show = at("a-real-outage", 8)
+    assert not show.players[0].scene().after.has_logs
+
+    show.do(ChangeMembers(("n2", "n3")))
+    show.finish()
+
+    assert show.players[0].scene().after.row("n3").log[-1].text == "-n1"

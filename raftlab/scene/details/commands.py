@@ -121,6 +121,14 @@ def with_request_numbers(act: Act, beat: Beat, timeline: Timeline) -> Act:
     return _with_labels(act, timeline, labelled)
 
 
+def without_empty_entries(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Hide the logs if they have only empty entries."""
+    logs = (it.log for it in timeline.state(act.end.position).nodes.values())
+    if any(it.kind != "noop" for log in logs for it in log.between(1, log.last_index)):
+        return act
+    return act.changed(lambda it: replace(it.with_each_row(lambda row: replace(row, log=(), last=None)), lit=0))
+
+
 def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation in which a small box shows a command's effect.
 

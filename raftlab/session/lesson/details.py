@@ -10,7 +10,7 @@ from raftlab.core.events import MessageSent
 from raftlab.core.messages import AppendEntries
 from raftlab.language import tr
 from raftlab.scene.details.checks import with_check
-from raftlab.scene.details.commands import with_request_numbers, with_short_commands
+from raftlab.scene.details.commands import with_request_numbers, with_short_commands, without_empty_entries
 from raftlab.scene.details.commits import with_commit_indices, with_commit_news, with_conflict
 from raftlab.scene.details.links import with_broken_links, with_late_votes, with_working_links
 from raftlab.scene.details.nodes import (
@@ -57,6 +57,8 @@ def add_details(
         show.add_detail(with_late_votes)
         show.add_detail(with_given_votes)
         name_old_candidates(show.timeline, show.beats)
+    if lesson.hides_empty_entries:
+        show.add_detail(without_empty_entries)
     if lesson.shows_commit_news:
         show.add_detail(with_commit_news)
     if show.timeline.postings("SnapshotTaken"):
