@@ -338,4 +338,4 @@ def test_the_caption_says_why_an_entry_stays_dashed_under_a_new_leader(at_ms, is
 
 
 def test_the_page_says_what_the_bar_counts():
-    assert "“1 of 5 confirmed” counts the leader" in Reader("").view.text
+    assert "how many nodes have confirmed. The leader counts itself" in Reader("").view.text

@@ -34,7 +34,8 @@ _WORDS: Final = tr(
     "A crown marks the **leader**. An **entry** is one change to the data, such as `x=1`. "
     "A node's row of entries is its **log**. A dashed entry isn't final yet. A filled entry is **committed**: "
     "it is safe for ever. "
-    "A counter such as “1 of 5 confirmed” counts the leader, and each node that has answered “I have it”."
+    "The other nodes **confirm** each entry: “I have it.” The counter shows how many nodes have confirmed. "
+    "The leader counts itself, too."
 )
 _prepared: list[Player] = []
 
