@@ -851,3 +851,13 @@ def test_a_node_in_a_table_stands_apart_from_the_words_after_it(visit):
 
     assert words["x"] - node["x"] - node["width"] > 20
     assert page.locator(".sheet tr", has_text="in both").locator(".is-node").all_inner_texts() == ["n2"]
+
+
+@pytest.mark.parametrize("step", ["first-write", "more-than-half"])
+def test_on_a_low_phone_the_first_pictures_of_the_course_are_above_the_buttons(visit, step):
+    progress = write_records({"why-logs": LessonRecord(at=step)}).decode()
+    page = visit("#/learn/why-logs", 390, 664, "reduce", {"raftlab progress why-logs": progress})
+
+    picture, buttons = (page.locator(it).bounding_box() for it in (".room .picture", ".steering"))
+
+    assert picture["y"] + picture["height"] <= buttons["y"]

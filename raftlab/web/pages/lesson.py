@@ -297,7 +297,8 @@ class LessonPage(Page):
             view = partial(self._acting.picture, stage) if number == self.play.session.focus else stage.view
             is_animated = show.is_playing and not show.board_is_playing and number == show.front
             is_choosing = self._browser.is_phone and len(scenes) == 1 and isinstance(self._acting.question, Choice)
-            room = tag("div.room", view(scene, is_narrow=self._lacks_room), data_reveal=is_choosing)
+            rows = step.plays_by_itself and not are_two and f"--rows:{len(scenes[number].after.rows)}"
+            room = tag("div.room", view(scene, is_narrow=self._lacks_room), data_reveal=is_choosing, style=rows)
             words = caption(scene())
             if len(step.show) > 1 and words.text == caption(scenes[1 - number]).text:
                 # One caption tells about both clusters.
