@@ -1991,6 +1991,12 @@ def test_the_nodes_keep_their_labels_during_a_vote(width: int) -> None:
         assert "".join(lines).count("removed, unaware") == 2
 
 
+def test_the_nodes_keep_their_labels_during_a_vote_in_a_wide_picture() -> None:
+    shapes = Drawing(DARK).painting(last_scenes("joint-consensus", 7)[0].after).shapes()
+
+    assert sum("unaware" in it.text for it in shapes if isinstance(it, Text)) == 2
+
+
 def test_a_lesson_can_hide_the_logs_until_an_entry_is_not_empty() -> None:
     assert not any("–" in it for it in pictures("a-real-outage", 7))
     show = at("a-real-outage", 8)

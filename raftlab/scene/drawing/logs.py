@@ -5,6 +5,8 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
+from msgspec.structs import replace
+
 from raftlab.language import listed, tr, tr_as
 from raftlab.scene.colours import term_line
 from raftlab.scene.drawing import label_keys
@@ -164,8 +166,12 @@ def _group_at_left(layout: Layout, row: Row, y: float) -> list[Shape]:
     spans = (sorted((layout.y[it.candidate], layout.y[it.voter])) for it in layout.picture.arrows())
     has_votes = row.name in layout.picture.refused or any(top <= y <= bottom for top, bottom in spans)
     has_deleted = any(name == row.name for name, _ in layout.picture.deleted)
-    if not row.group or has_votes or has_deleted or layout.picture.is_cut(row):
+    if not row.group or has_deleted or layout.picture.is_cut(row):
         return []
+    if has_votes:  # A phone has the label below the picture. In joint consensus, the voter's answer has the label.
+        is_elsewhere = layout.places.bars_on_top or (layout.picture.config and layout.picture.config.outgoing)
+        is_free = row.log and not (row.remark or row.fault or row.label)
+        return draw_remark(layout, replace(row, remark=row.group), y) if is_free and not is_elsewhere else []
     x = layout.places.follower_x - (PILL[0] / 2 if layout.has_pills else layout.radius) - 16
     size = size_to_fit(row.group, SMALLEST, x - 8)
     width = width_of(row.group, size)
