@@ -169,7 +169,7 @@ def _group_at_left(layout: Layout, row: Row, y: float) -> list[Shape]:
     if not row.group or has_deleted or layout.picture.is_cut(row):
         return []
     if has_votes:  # A phone has the label below the picture. In joint consensus, the voter's answer has the label.
-        is_elsewhere = layout.places.bars_on_top or (layout.picture.config and layout.picture.config.outgoing)
+        is_elsewhere = layout.places.is_narrow or (layout.picture.config and layout.picture.config.outgoing)
         is_free = row.log and not (row.remark or row.fault or row.label)
         return draw_remark(layout, replace(row, remark=row.group), y) if is_free and not is_elsewhere else []
     x = layout.places.follower_x - (PILL[0] / 2 if layout.has_pills else layout.radius) - 16
