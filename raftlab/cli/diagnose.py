@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shutil
 import sys
+from collections.abc import Iterator
 from typing import Any
 
 import click
@@ -13,6 +14,7 @@ from raftlab.cli.help import examples
 from raftlab.cli.options import kind_option, traces_argument
 from raftlab.cli.output import json_time, open_to_read, print_json, say
 from raftlab.core.errors import SeveralClustersError, TraceError
+from raftlab.core.widths import wrap
 from raftlab.language import listed, sentences, shown, tr
 lazy from raftlab.diagnose import Finding, as_markdown, as_text, diagnose, diagnose_clusters
 lazy from raftlab.diagnose.own_raft import diagnose_recording
@@ -77,9 +79,21 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
         print_json({"healthy": found.healthy, "findings": findings})
     else:
         width = min(120, max(60, shutil.get_terminal_size((120, 24)).columns))
-        say(*(as_markdown(found) if form == "markdown" else as_text(found, width)).split("\n"))
+        text = as_markdown(found) if form == "markdown" else as_text(found, width)
+        is_own_raft = form == "text" and opened.timeline.header.is_own_raft
+        say(*(_for_own_raft(text, width) if is_own_raft and not found.is_broken else text.split("\n")))
     if found.is_broken:
         sys.exit(1)
+
+
+def _for_own_raft(text: str, width: int) -> Iterator[str]:
+    """Yield the wrapped lines of an answer without a broken rule. Only `raftlab check` knows the test's result."""
+    if "`raftlab check`" not in text:  # not translated
+        more = tr("If raftlab has run your test, run `raftlab check` on the recording to see the test's result, too.")
+        text = f"{text.rstrip()}\n\n{more}"
+    for line in text.split("\n"):
+        indent = "  " if line.startswith("- ") else ""
+        yield from wrap(line, width, subsequent_indent=indent, break_long_words=False, break_on_hyphens=False) or [""]
 
 
 def _mention_unread(opened: Opened) -> None:

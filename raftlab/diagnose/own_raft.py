@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
-from raftlab.core.events import Event, InvariantBroken
+from raftlab.core.events import Event, InvariantBroken, TermAdvanced
 from raftlab.core.model import CRASHED, LEADER, UNKNOWN
 from raftlab.core.times import format_clock
 from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
@@ -27,9 +27,8 @@ def diagnose_recording(timeline: Timeline, name: str, last_words: str = "") -> D
     An answer without a finding ends with `last_words`.
     """
 
-    def only_text(text: str, items: tuple[str, ...] = (), healthy: bool | None = None, hint: str = "") -> Diagnosis:
-        parts = (_markdown(Paragraph(text, items)), last_words) if items else (sentences(text, last_words),)
-        return Diagnosis(healthy, "\n\n".join(filter(None, parts)), hint=hint)
+    def only_text(*paragraphs: str, healthy: bool | None = None, hint: str = "") -> Diagnosis:
+        return Diagnosis(healthy, "\n\n".join(filter(None, (*paragraphs, last_words))), hint=hint)
 
     if broken := _broken_rule(timeline, name):
         return _report(broken)
@@ -65,23 +64,24 @@ def diagnose_recording(timeline: Timeline, name: str, last_words: str = "") -> D
         origin = timeline.origin(events.index(event))
         return f"{origin.file}:{origin.line}" if origin else ""
 
-    def at_line_of(event: Event, verdict: str, advice: str) -> Diagnosis:
+    def refused_vote(verdict: str, advice: Paragraph, event: TermAdvanced) -> Diagnosis:
         """Return the advice as a finding, so that the debugger opens at the event's line."""
         # Between the events of one line, the node has a state that it never really had.
         last = events.index(event)
         origin = timeline.origin(last)
         while origin and last + 1 < len(timeline) and timeline.origin(last + 1) == origin:
             last += 1
-        return _report(found("possible-bug", verdict, advice, [(last, describe(event))], last))
+        proof = tr("{node} moves to term {term}, but doesn't vote in this term.", node=event.node, term=event.term)
+        return _report(found("possible-bug", verdict, advice.text, [(last, proof)], last, *map(Action, advice.items)))
 
     if not timeline.postings("BecameLeader"):
         verdict = tr("raftlab finds no broken rule in this recording, but no node becomes the leader.")
         why = why_no_leader(Elections(events, logs, timeline.header.has_real_times, place))
         if len(logs) < 2:  # The files of the other nodes can be missing.
             return only_text(verdict)
-        if why.event:
-            return at_line_of(why.event, verdict, why.text)
-        return only_text(sentences(verdict, why.text), why.items, hint=_markdown(why))
+        if why.refusal:
+            return refused_vote(verdict, why, why.refusal)
+        return only_text(verdict, _markdown(why), hint=_markdown(why))
     facts = Facts(events, logs, timeline.header.has_real_times, place)
     advice = advice_for(facts)
     hint, guess = advice.before_facts(has_failed=None), advice.after_facts(has_failed=None)
@@ -90,12 +90,10 @@ def diagnose_recording(timeline: Timeline, name: str, last_words: str = "") -> D
         for node, commit, index in facts.end_table(commits)
     )
     verdict = tr("raftlab finds no broken rule in this recording.")
-    if advice.event:
-        return at_line_of(advice.event, verdict, sentences(hint, facts.summary()))
-    if hint and advice.items:
-        hint = _markdown(Paragraph(hint, advice.items))
-        return only_text(f"{sentences(verdict, hint)}\n\n{facts.summary()}", ends, healthy=True, hint=hint)
-    return only_text(sentences(verdict, hint, facts.summary(), guess), ends, healthy=True, hint=hint)
+    if advice.refusal:
+        return refused_vote(verdict, advice, advice.refusal)
+    hint = hint and _markdown(Paragraph(hint, advice.items))
+    return only_text(verdict, hint, _markdown(Paragraph(facts.summary(), ends)), guess, healthy=True, hint=hint)
 
 
 def _broken_rule(timeline: Timeline, name: str) -> Finding | None:

@@ -192,7 +192,7 @@ def refused_votes(run: Elections) -> Paragraph | None:
     votes |= {(it.node, it.term): it.vote for it in events if type(it) is e.NodeObserved and isinstance(it.vote, str)}
     voters = {node for node, _ in votes}
     given = {(node, candidate) for (node, term), candidate in votes.items() if term >= first}
-    refusals: dict[tuple[str, str], list[e.Event]] = {}
+    refusals: dict[tuple[str, str], list[e.TermAdvanced]] = {}
     for at, event in enumerate(events):
         # With two candidates, the node can have heard only from the one whose log is behind.
         if type(event) is e.TermAdvanced and len(candidates.get(event.term, ())) == 1:
@@ -208,30 +208,30 @@ def refused_votes(run: Elections) -> Paragraph | None:
                 "In {count} terms without a winner, {candidate} is the only candidate, and {node} reaches the same "
                 "term. But {node} doesn't vote for {candidate} (for example at {place})."
             ).format(count=len(new_terms), node=node, candidate=candidate, place=run.place(new_terms[-1]))
-            return Paragraph(sentences(fact, *_about_logs(candidate, node, logs)), event=new_terms[-1])
+            advice = _about_logs(candidate, node, logs)
+            return Paragraph(sentences(fact, advice.text), advice.items, refusal=new_terms[-1])
     return None
 
 
-def _about_logs(candidate: str, voter: str, logs: Mapping[str, Log]) -> list[str]:
-    """Return the advice for a voter that refuses an up-to-date log. The most likely fix comes first."""
+def _about_logs(candidate: str, voter: str, logs: Mapping[str, Log]) -> Paragraph:
+    """Describe both logs, and list the advice for a voter that refuses. The most likely fix comes first."""
     equal = tr("Check that an equal log gets the vote: write `>=`, not `>`.")
     request = tr("Also check the `lastLogIndex` and `lastLogTerm` that the candidate sends.")
     own, other = logs[voter], logs[candidate]
     if not other.last_index:
         conditions = tr("If your code already does this, check the other conditions for a vote in RequestVote.")
-        return [tr("Both logs are empty."), equal, conditions, request]
+        return Paragraph(tr("Both logs are empty."), (equal, conditions, request))
     advice = tr(
         "Check how your code compares the logs in RequestVote. First compare the terms of the last entries. "
         "Only if they are equal, compare the lengths."
     )
-    return [
+    text = sentences(
         _last_entry(candidate, other),
         _last_entry(voter, own),
         tr("So the log of {candidate} is new enough for this vote.", candidate=candidate),
-        equal if (own.last_term, own.last_index) == (other.last_term, other.last_index) else "",
-        advice,
-        request,
-    ]
+    )
+    is_equal = (own.last_term, own.last_index) == (other.last_term, other.last_index)
+    return Paragraph(text, (equal, advice, request) if is_equal else (advice, request))
 
 
 def _last_entry(node: str, log: Log) -> str:
@@ -256,6 +256,7 @@ def uncounted_votes(run: Elections) -> Paragraph | None:
         return None
     text = tr(
         "In {count} terms without a winner, a candidate gets at least {votes} votes, including its own vote. "
+        "That is a majority, so these votes are enough to win. "
         "If your test doesn't drop or delay the answers, check these things:",
         count=majorities,
         votes=_rivals(run),

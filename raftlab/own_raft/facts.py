@@ -76,10 +76,16 @@ class Facts(Elections):
             if commit
             else tr("raftlab sees no committed entry."),
             _log_ends(self.logs),
-            conflict({it: self.logs[it] for it in self.running}, self.leader) or conflict(self.logs, self.leader),
+            self._conflict(),
             self._needs_snapshot(),
             self._long_commands(),
         )
+
+    def _conflict(self) -> str:
+        """Return a sentence about one conflict, or "". Prefer nodes in the leader's term: others can be cut off."""
+        groups = self.in_leaders_term, self.running, self.logs
+        found = (conflict({it: self.logs[it] for it in group}, self.leader) for group in groups)
+        return next(filter(None, found), "")
 
     def _only_candidate(self) -> str:
         """If one node has started all elections in many terms without a winner, name this node. Or return ""."""
@@ -164,8 +170,8 @@ def _last_terms(first: int, last: int) -> str:
 
 def _never_reach(nodes: Sequence[str], term: int) -> str:
     return tr_count(
-        "{nodes} never reaches term {term}.",
-        "{nodes} never reach term {term}.",
+        "{nodes} never reaches term {term}. This is normal if your test cuts off this node.",
+        "{nodes} never reach term {term}. This is normal if your test cuts off these nodes.",
         len(nodes),
         nodes=listed(nodes),
         term=term,

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from msgspec import Struct
 
-from raftlab.core.events import Event
+from raftlab.core.events import TermAdvanced
 
 
 class Paragraph(Struct, frozen=True):
-    """A text, and the items of the list below it. If the text names a line, `event` comes from this line."""
+    """A text, and the items of the list below it. `refusal` is the line of a refused vote that the text names."""
 
     text: str = ""
     items: tuple[str, ...] = ()
-    event: Event | None = None
+    refusal: TermAdvanced | None = None
 
     @staticmethod
     def of(text: str | Paragraph) -> Paragraph:

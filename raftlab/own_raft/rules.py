@@ -282,9 +282,12 @@ TEXTS_BY_RULE: Final = {
         tr("A node commits only entries that are in its log."),
         _DIFFERENT,
         _FOLLOWER_COMMIT,
-        tr(
-            "The new commit index is `min(leaderCommit, prevLogIndex + len(entries))`. But never lower the commit "
-            "index."
+        sentences(
+            tr(
+                "The new commit index is `min(leaderCommit, prevLogIndex + len(entries))`. But never lower the commit "
+                "index. The follower must check `prevLogIndex` before it uses this formula."
+            ),
+            _HEARTBEAT,
         ),
     ),
     "Monotonic Commit": RuleTexts(

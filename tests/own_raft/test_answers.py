@@ -320,7 +320,7 @@ def test_a_step_has_the_role_of_its_line(path):
     [
         (
             f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; c term=3; a term=3 role=follower",
-            "a has started no election in term 3",
+            "because a has not yet started an election in term 3",
         ),
         (
             f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; b term=2",
@@ -1753,7 +1753,7 @@ def test_refused_votes_are_named_if_no_node_ever_wins(path):
     text = said(path, ";".join(term.format(it, *("ab" if it % 2 else "ba")) for it in range(1, 11)))
 
     assert "becomes the leader. In 5 terms without a winner, a is the only candidate" in text
-    assert "run.jsonl:21). Both logs are empty. Check that an equal log gets the vote" in text
+    assert "run.jsonl:21). Both logs are empty. - Check that an equal log gets the vote" in text
     assert "check the other conditions for a vote in RequestVote." in text
     assert "First compare the terms" not in text
 

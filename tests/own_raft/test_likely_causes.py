@@ -10,7 +10,7 @@ from raftlab.own_raft.answer import check
 from raftlab.own_raft.runs import Run
 from raftlab.session import open_traces
 from raftlab.tui.debug import details
-from tests.own_raft.lines import ELECTED, recording
+from tests.own_raft.lines import ELECTED, UNREST, recording
 from tests.own_raft.paragraphs import notes_of
 
 
@@ -125,7 +125,7 @@ REFUSALS = in_terms(5, starts("a", 200) + "; b term={0}") + "; b term=6 role=can
 def test_the_fix_for_equal_logs_comes_before_other_causes(path):
     text = said(path, REFUSALS)
 
-    assert "run.jsonl:13). Both logs are empty. Check that an equal log gets the vote: write `>=`, not `>`." in text
+    assert "run.jsonl:13). Both logs are empty. - Check that an equal log gets the vote: write `>=`, not `>`." in text
     assert "has no vote yet" not in text
 
 
@@ -138,7 +138,7 @@ def test_the_debugger_opens_at_the_refused_vote_that_the_advice_names(path, has_
     (finding,) = diagnose(timeline, str(path)).findings
 
     assert f"(for example at run.jsonl:{timeline.origin(finding.main).line})" in text
-    assert "write `>=`" in finding.effect
+    assert "write `>=`" in finding.do_first[0].text
 
 
 @pytest.mark.parametrize("command", ["check", "diagnose"])
@@ -164,7 +164,7 @@ def test_each_item_of_a_list_has_its_own_line_in_the_diagnosis(path, changes, it
     found = diagnose(open_traces([str(path)]).timeline, str(path))
 
     assert item in lines
-    assert lines[-1].startswith("raftlab used only")
+    assert lines[-3].startswith("raftlab used only")
     assert item in ["".join(it.text for it in line) for line in details._findings(None, found)]
 
 
@@ -224,7 +224,7 @@ def test_votes_without_a_win_get_numbers_and_all_likely_causes(path):
 
     text = " ".join(notes_of(check(path)))
 
-    assert "a candidate gets at least 3 votes, including its own vote." in text
+    assert "a candidate gets at least 3 votes, including its own vote. That is a majority" in text
     assert "If your cluster has 5 voters, a candidate needs 3 votes." in text
     assert text.count("\n• ") == 4
     assert all(it in text for it in ("must say yes", "must not become a follower", "formula for a majority"))
@@ -310,3 +310,61 @@ def test_elections_that_a_partition_can_explain_get_only_a_guess_after_a_failure
 )
 def test_failed_elections_after_a_win_are_not_always_evidence(path, changes):
     assert "After term" not in " ".join(after_failure(path, changes))
+
+
+@pytest.mark.parametrize("command", ["check", "diagnose"])
+def test_a_commit_after_the_end_of_the_log_can_come_from_an_unchecked_heartbeat(path, command):
+    text = said(path, f"{ELECTED}; a log=1; b log=1; a commit=1; c term=1 commit=1", command)
+
+    assert "Commit Within Log" in text
+    assert "refuse the request, even a heartbeat" in text
+
+
+OLD_LEADER_AND_STUCK_FOLLOWER = (
+    f"{ELECTED}; a log=111; b log=1; c term=1 log=1; b term=2 role=candidate vote=b; c term=2 vote=b; b role=leader; "
+    "b log=12; c log=12; b log=122; c term=3 role=candidate vote=c; a term=3 role=follower vote=c; c role=leader; "
+    "c log=12333"
+)
+
+
+def test_the_facts_show_the_conflict_of_the_follower_that_the_advice_names(path):
+    # Only b is in the term of leader c. Node a has started another election.
+    text = said(
+        path, f"{OLD_LEADER_AND_STUCK_FOLLOWER}; b term=3 role=follower vote=none; a term=4 role=candidate vote=a"
+    )
+
+    assert "b doesn't catch up with c" in text
+    assert "The logs conflict: entry 3 has term 3 on c, but term 2 on b." in text
+
+
+def test_the_diagnosis_has_short_lines_and_the_advice_has_its_own_paragraph(path):
+    text = output("diagnose", path, OLD_LEADER_AND_STUCK_FOLLOWER)
+
+    verdict, advice, facts, *_ = text.split("\n\n")
+
+    assert max(map(len, text.splitlines())) <= 120
+    assert verdict == "raftlab finds no broken rule in this recording."
+    assert advice.startswith("a doesn't catch up")
+    assert facts.startswith("raftlab sees 3 elections")
+
+
+@pytest.mark.parametrize("changes", [ELECTED, REFUSALS, "a down=true"])
+def test_a_diagnosis_without_a_broken_rule_points_to_check(path, changes):
+    assert said(path, changes, "diagnose").count("run `raftlab check` on the recording") == 1
+
+
+def test_the_diagnosis_of_a_refused_vote_shows_the_refusal_and_then_the_advice(path):
+    text = said(path, REFUSALS, "diagnose")
+
+    assert "but doesn't vote in this term. (run.jsonl:13) 1. Do this first: Check that an equal log gets" in text
+
+
+def test_the_diagnosis_of_a_folder_with_several_runs_points_to_check(path):
+    path.write_text(recording(ELECTED))
+    path.with_name("other.jsonl").write_text(recording(UNREST))
+
+    assert "`raftlab check FOLDER`" in CliRunner().invoke(main, ["diagnose", str(path.parent)]).stderr
+
+
+def test_the_first_advice_for_many_elections_says_that_the_code_can_be_correct(path):
+    assert "Do this first: Your code can be correct" in said(path, UNREST, "diagnose")

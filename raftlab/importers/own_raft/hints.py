@@ -85,7 +85,7 @@ def _kept_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
         text = stored(
             "{node} moves to term {term} as a follower, but its vote is still for itself, as in term {old_term}."
         )
-    why = stored("This is probably the old vote: up to this line, {vote} has started no election in term {term}.")
+    why = stored("This is probably the old vote, because {vote} has not yet started an election in term {term}.")
     advice = stored("Check that a node resets its vote when it sees a higher term.")
     return _bug(
         "kept-vote", recording, trace, state, text, why, advice, *_about_zero(recording), old_term=state.previous.term

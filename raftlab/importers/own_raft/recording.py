@@ -173,7 +173,8 @@ def _check_one_cluster(files: list[Lines], has_clock: bool) -> None:
         node = it.line.node
         if file_of.setdefault(node, it.file) != it.file:
             text = tr(
-                "{file} and this file both have lines from node {node}. Open one recording at a time",
+                "{file} and this file both have lines from node {node}. Open one recording at a time. "
+                "To check all recordings in a folder, run `raftlab check FOLDER`",
                 file=file_of[node],
                 node=node,
             )

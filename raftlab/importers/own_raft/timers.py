@@ -23,8 +23,12 @@ _SOON_US: Final = 30_000
 """An election counts only if the leader sees the candidate's new term within this time."""
 _JUST_STORED_US, _SHORTEST_REAL_TERM_US = 20_000, 50_000
 """An election this soon after a new entry is too early. But very short terms suggest that the test skips time."""
-_ADVICE: Final = (
-    stored("Check that a follower resets its election timer after each AppendEntries from its leader."),
+_RESET: Final = stored("Check that a follower resets its election timer after each AppendEntries from its leader.")
+_IF_NOT_NORMAL: Final = (
+    stored("Your code can be correct, so see whether this also happens without partitions or lost messages."),
+    stored("If it does, check that a follower resets its election timer after each AppendEntries from its leader."),
+)
+_HEARTBEATS: Final = (
     stored("Also check that the time between two heartbeats is much shorter than the election timeout."),
     stored("A leader must send AppendEntries even when it has no new entries."),
 )
@@ -84,7 +88,8 @@ def timer_not_reset(recording: Recording, trace: Imported) -> PossibleBug | None
         (case.new_term, stored("{node} moves to term {term}.", node=leader, term=case.term + 1)),
     )
     text = stored("Again and again, a node starts an election although the cluster has a leader.")
-    advice = (*_about_snapshot(recording, events[case.election], str(leader)), *_ADVICE)
+    snapshot = _about_snapshot(recording, events[case.election], str(leader))
+    advice = (*snapshot, _RESET, *_HEARTBEATS) if entry or snapshot else (*_IF_NOT_NORMAL, *_HEARTBEATS)
     return PossibleBug(text, advice, place(case.election), case.election, "timer-not-reset", effect, example, proofs)
 
 
