@@ -158,6 +158,7 @@ class Stops(Struct):
     begins_later: bool = False  # The node's log file begins after its crash.
     starts: int = 0  # The number of failed starts, if there are several.
     old_directory: str = ""  # The node's earlier data directory, if the error names another one.
+    shutdown_us: int = 0  # The node's process still runs this long after its signal.
     is_denied: bool = False  # The error says that the process lacks a permission.
     wrong_type: bool = False  # The path has a file in the place of a directory, or the other way round.
     version: str = ""  # The new version of etcd after a rolling restart.

@@ -58,7 +58,9 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "forced-after-lost-disks", "power-cut-damages-two",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 "cut-off-after-the-step-down" is "cut-off-while-one-is-down", but n2's first election comes one second later.
-"slow-disks-and-deaf-leader" is made up. "second-voter-and-stop",
+"leader-hangs-in-shutdown" and "hung-leader-killed" are edited: n3 ignores vote requests instead of ending its shutdown.
+A real etcd 3.5 has done this once. "crash-then-two-pairs", "two-pairs-and-restart" and "deaf-leader-of-five" have other
+paths. "slow-disks-and-deaf-leader" is made up. "second-voter-and-stop",
 "denied-then-killed-3h", "old-partition-then-crash-loop", "link-back-still-deaf" and "their-leader-dies" are edited
 copies of other outages, with added lines and other times.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
@@ -84,6 +86,14 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
 @pytest.mark.parametrize(
     ("folder", "right", "wrong"),
     [
+        ("leader-hangs-in-shutdown", "first: If n3's process still runs, end it", "n3 is down"),
+        ("leader-hangs-in-shutdown", "no leader from 02:53:55", "was stopped with a signal"),
+        ("hung-leader-killed", "no leader for about 42.8 s", "first: Let your service manager"),
+        ("crash-then-two-pairs", "The groups were n2+n3 and n4+n5.\nn5 asked", "Also found: n1 was down"),
+        ("crash-then-two-pairs", "first: If n1 is still down", "rebuild"),
+        ("two-pairs-and-restart", "first: Test the connection from n4 to n3", "first: On n1's machine"),
+        ("partition-then-new-leader-dies", "Then n5 went down", "The groups were"),
+        ("deaf-leader-of-five", "got too few answers, although its own messages reached", "could not hear"),
         ("forced-after-lost-disks", "lost its majority, because n2 and n3 were down", "If you didn't stop n1"),
         ("forced-after-lost-disks", "1. Remove `--force-new-cluster`", "--last 100000"),
         ("power-cut-damages-two", "Before that, n1, n2 and n3 crashed", "If half or more"),

@@ -73,7 +73,8 @@ def _quick_repair(known: Evidence, findings: tuple[Finding, ...]) -> Action | No
 
 def enough_to_start(known: Evidence, findings: tuple[Finding, ...]) -> list[str]:
     """Return the nodes that only need a start, if they give a majority without the nodes that have trouble."""
-    harmless = {*kinds_with("needs-only-a-start"), "no-majority", "new-voter-missing"}  # These kinds name no damage.
+    # These kinds name no damage.
+    harmless = {*kinds_with("needs-only-a-start"), "no-majority", "all-cut-off", "new-voter-missing"}
     troubled = {node for finding in findings if finding.kind not in harmless for node in finding.nodes}
     troubled |= not_back_after(known.history, DATA_IS_GONE + DATA_IS_DAMAGED)
     good = known.voters.difference(troubled, known.missing)

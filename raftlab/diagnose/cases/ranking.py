@@ -108,7 +108,9 @@ def _is_only_a_restart(case: Case, other: Case) -> bool:
     if case.kind not in kinds_with("restart"):
         return False
     if not case.is_back:  # The node stays down, but `other` already reports this.
-        return case.node in other.membership.also_silent or (other.kind == "no-majority" and _lasts(other))
+        return case.node in other.membership.also_silent or (
+            other.kind in ("no-majority", "all-cut-off") and _lasts(other)
+        )
     if other.marks.get("leader_down") is case.first:
         return True  # Without the added voter, the other nodes could have replaced this leader.
     if other.has("restart") and other.node == case.node and other.start_us < case.start_us <= other.marks["back"].at_us:
@@ -117,6 +119,12 @@ def _is_only_a_restart(case: Case, other: Case) -> bool:
     return (
         is_planned or _lasts(other) or other.kind == "first-request-fails" or case.node in other.membership.also_silent
     )
+
+
+def _is_back_while_a_node_asks(case: Case, other: Case) -> bool:
+    """Return whether a node runs again after its end, and some node still asks for votes at the end of the files."""
+    still_asks = other.has("last_try") and not other.is_back and _reaches_the_end(other)
+    return case.kind in ("killed", "shutdown-hangs") and case.is_back and still_asks
 
 
 def _is_part_of_a_mixed_restore(case: Case, other: Case) -> bool:
@@ -217,6 +225,7 @@ _REASONS_TO_WAIT: Final = (
     _is_before_a_larger_loss,
     _is_only_a_restart,
     _is_a_restart_during,
+    _is_back_while_a_node_asks,
     _is_part_of_a_mixed_restore,
     _has_ended_before,
     _is_over_before_a_partition,

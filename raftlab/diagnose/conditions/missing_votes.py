@@ -154,7 +154,10 @@ def find_parts_without_majority(case: Case) -> bool:
         return False
     if any(history.first(name, ANY_NODE, *period) for name in ("down", "started")):
         return False
-    part_of = {it: {it} for it in case.voters}
+    # If a later stop starts the elections, this stop is the news, and the partition can be older.
+    down = sorted(it.node for it in history.down_at(case.voters, period[0]) if it.at_us < case.start_us - ELECTION_TIME)
+    running = [it for it in case.voters if it not in down]
+    part_of = {it: {it} for it in running}
     for sign in (it for name in ("yes", "no", "higher-term") for it in history.all(name, ANY_NODE, *period)):
         if sign.node not in part_of or sign.peer not in part_of:
             return False
@@ -162,7 +165,10 @@ def find_parts_without_majority(case: Case) -> bool:
         part_of |= dict.fromkeys(joined, joined)
     if any(len(it) > 1 for it in part_of.values()):
         case.connection.parts = sorted({"+".join(sorted(it)) for it in part_of.values()})
-    terms = (history.all("election", it, *period) + history.all("higher-term", it, *period) for it in case.voters)
+    case.election.silent_down = down
+    if down and len(case.connection.parts) < 2:
+        return False  # Single nodes without answers can have other trouble than a partition.
+    terms = (history.all("election", it, *period) + history.all("higher-term", it, *period) for it in running)
     return all(len(it) < case.majority for it in part_of.values()) and all(len(it) >= OFTEN for it in terms)
 
 

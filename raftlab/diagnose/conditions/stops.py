@@ -43,6 +43,13 @@ def add_transfer(case: Case) -> None:
         case.mark("next_leader", new if new and is_handover(history, new) else None)
 
 
+def find_hung_shutdown(case: Case) -> bool:
+    """Find out how long the node's process still runs after its signal. The case fits if its shutdown hangs."""
+    if line := case.marks.get("still_logs"):
+        case.stops.shutdown_us = line.at_us - case.start_us
+    return line is not None
+
+
 def add_last_line(case: Case) -> None:
     """Add the last log line up to which all nodes of the case surely ran, if it shows an earlier second."""
     lines = [line for it in case.nodes if (line := case.history.last("line", it, end_us=case.start_us - MOMENT))]

@@ -1241,6 +1241,12 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - text: "{?address}{?!is_raft_port}{?!is_other_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       starts: [node]
       reason: If you change the port that other nodes connect to, the cluster must store the new URL. That needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`.
+  shutdown-hangs:
+    - text: "{?!back}If {node}'s process still runs, end it with `kill -9`. Then start {node} with its old data."
+      starts: [node]
+      command: pgrep -a etcd
+      reason: This command lists the processes of etcd. While the old process runs, a new one can't start. A killed node keeps all entries that it has confirmed.
+    - text: "{?back}Let your service manager kill etcd if a shutdown takes too long. In systemd, this setting is `TimeoutStopSec`."
   version-too-old:
     - {text: "Start {together} with etcd {needed_version} and <together:its|their> old data.", reason: "An older minor version can't use this data. To go back, follow etcd's downgrade guide, or restore a backup from before the upgrade."}
     - *health

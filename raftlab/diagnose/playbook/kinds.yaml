@@ -1021,6 +1021,19 @@ two-leaders:
   steps: {other: "{other} becomes the leader of term {term}, too.", first: "{first} becomes the leader of term {term}."}
 
 # -- processes ---------------------------------------------------------------------------------------------------
+shutdown-hangs:
+  traits: [only-own-settings]
+  sign: down
+  each: sign
+  when: [find_hung_shutdown]
+  headline: "Leader {node} got a signal to stop, but its shutdown probably hung."
+  effect:
+    - "{node} got the signal at {time}, and its process still ran {shutdown} later. {node} restarted at {back.time}."
+    - "{node} got the signal at {time}, and its process still ran {shutdown} later."
+  steps:
+    first: "{node} gets a signal and begins to shut down."
+    still_logs: "{node} still runs, and ignores a vote request from {still_logs.peer}."
+    back: *restarts
 all-ended:
   traits: [spares-the-node, only-own-settings]
   sign: down
@@ -1290,7 +1303,7 @@ stopped:
   each: sign
   when: [by_signal]
   add: [add_transfer]
-  unless: [node]
+  unless: [node, shutdown-hangs]
   headline:
     - "{?!back.is_no_start}{?handover}{?back}{?!added_again}Leader {node} was stopped with a signal, and then restarted."
     - "{?handover}Leader {node} was stopped with a signal."
@@ -1334,8 +1347,8 @@ broken-link:
   unless: [node]
   headline: "{nodes} could not reach each other."
   effect:
-    - "The files show this at {time}. A third node, {observer}, logs no failed connection at that time. From {vote_request.time} on, {vote_request} had no leader for at least {leaderless}."
-    - "The files show this at {time}. A third node, {observer}, logs no failed connection at that time."
+    - "The files first show this at {time}. A third node, {observer}, logs no failed connection at that time. From {vote_request.time} on, {vote_request} had no leader for at least {leaderless}."
+    - "The files first show this at {time}. A third node, {observer}, logs no failed connection at that time."
   steps: {first: *no-connection, other: "{other} can't reach {other.peer} either.", back: "{back} reports a new connection to {node}."}
 paused-follower:
   traits: [pause, unseen-pause, reads-old-requests]
@@ -1527,6 +1540,7 @@ cut-off:
   add: [add_arriving_requests, add_other_searches, add_return_after_restart]
   unless: [node, cut, majority-lost, rare-heartbeats, empty-majority]
   headline:
+    - "{?arrival}{?lost_majority}Leader {node} got too few answers, although its own messages reached {others}. {leader} replaced {node}."
     - "{?arrival}{node} could not hear leader {leader}, but {node}'s messages reached {others}."
     - "{?log_is_missing}{node} could not hear leader {leader}."
     - "{?quiet_winner}{node} was probably cut off from the majority. The majority elected {leader} as the new leader."
@@ -1579,6 +1593,7 @@ all-cut-off:
   add: [add_other_candidates, add_time_without_any_leader]
   unless: [node, all-cut-off, majority-lost, all-ended, cut, pause, no-shared-cipher, no-shared-version]
   headline:
+    - "{silent_down} <silent_down:was|were> down, and the network probably had a partition. No group was a majority. The groups were {parts}."
     - "The network probably had a partition, and no group was a majority. The groups were {parts}."
     - "The {size} nodes got no answers from each other, although their processes were running."
   effect: *no-leader
