@@ -171,10 +171,11 @@ def _group_after_log(painting: Painting, row: Row) -> str:
 
 
 def paint_labels_beside_nodes(painting: Painting) -> None:
-    """If a group or a fault has no room after a log, write it beside the node, where messages fly at other times."""
+    """If a label has no room after a log, write it beside the node, where messages fly at other times."""
     if painting.picture.arrows():
         return
     places, canvas = painting.places, painting.canvas
+    has_links = painting.picture.broken or painting.picture.working  # Their lines would cross a long remark.
     # If a follower's group would cover a crown, all groups end at their first comma.
     # A leader's or candidate's group also ends there if it would cover the log.
     starts = ((places.follower_x - 1 - cells(it.group), it) for it in painting.picture.rows if it.role == "follower")
@@ -182,13 +183,14 @@ def paint_labels_beside_nodes(painting: Painting) -> None:
     for row in painting.picture.rows:
         fits = row.role == "follower" or places.message_columns[0] + 1 + cells(row.group) < places.log_x
         group = row.group if has_room and fits else re.split("[,，]", row.group)[0]
-        label, y = group or row.fault, painting.y[row.name]
+        remark = row.remark if row.role == "follower" and not has_links else ""
+        label, y = group or row.fault or remark, painting.y[row.name]
         x = places.follower_x - 1 - cells(label) if row.role == "follower" else places.message_columns[0] + 1
         if row.group:
             if not _group_after_log(painting, row):
                 canvas.text(x, y, label, painting.palette.muted)
         elif _label_place(painting, row, label) == "node" and canvas.is_free(x, y, cells(label)):
-            canvas.text(x, y, label, painting.palette.bad)
+            canvas.text(x, y, label, painting.palette.bad if row.fault else painting.palette_of(row).ink)
 
 
 def paint_groups_beside_votes(painting: Painting) -> None:
@@ -222,7 +224,10 @@ def _deleted(painting: Painting, row: Row, palette: Palette) -> None:
     below = painting.y[row.name] + 1 + places.edge
     is_below = below <= places.bottom and below not in places.cuts and not places.has_row_at(below)
     y = below if is_below else painting.y[row.name]
-    for cell in (it for name, it in painting.picture.deleted if name == row.name and it.index in painting.columns):
+    deleted = [it for name, it in painting.picture.deleted if name == row.name and it.index in painting.columns]
+    if not is_below:
+        _count_replaced(painting, row, [it.index for it in deleted], palette)
+    for cell in deleted:
         x = painting.entry_x(cell.index)
         if not (is_below or canvas.is_free(x, y, places.entry_width - 1)):
             continue
@@ -238,6 +243,16 @@ def _deleted(painting: Painting, row: Row, palette: Palette) -> None:
         text = f"t{cell.term}" if painting.shows_only_terms else f" {cell.text}"  # not translated
         canvas.text(x, y, "×", palette.bad, style=BOLD)
         canvas.text(x + 1, y, cut(text, places.entry_width - 2), palette.lines[hue(cell.term)])
+
+
+def _count_replaced(painting: Painting, row: Row, deleted: list[int], palette: Palette) -> None:
+    """If new entries cover several deleted entries, write the number of deleted entries after the log."""
+    columns, places, y = painting.columns, painting.places, painting.y[row.name]
+    # A picture knows only the deleted entries in its columns. At the first or last column, the count can be too low.
+    if len(deleted) > 1 and {*deleted} <= {*columns[1:-1]} & {it.index for it in row.log}:
+        x, words = places.log_x + row.filled(columns) * places.entry_width, tr("{count} deleted", count=len(deleted))
+        if x + cells(words) <= places.width and painting.canvas.is_free(x, y, cells(words)):
+            painting.canvas.text(x, y, words, palette.bad)
 
 
 def _last_entry(painting: Painting, end: LogEnd, y: int, palette: Palette) -> None:

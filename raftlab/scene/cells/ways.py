@@ -269,7 +269,7 @@ def _ink(painting: Painting, flight: Flight) -> str:
 def _width(flight: Flight) -> int:
     """Return the width of a flying message, in columns."""
     if flight.kind == "vote":
-        return 4
+        return 5
     width = max(7 if flight.kind in ("entry", "snapshot") else 4, cells(flight.text) + 2)
     return width + (width - cells(flight.text)) % 2  # With equal space on both sides, the text is exactly centred.
 
@@ -277,7 +277,8 @@ def _width(flight: Flight) -> int:
 def _paint(painting: Painting, flight: Flight, x: int, y: int, width: int) -> None:
     canvas, palette, high, term = painting.canvas, painting.palette, painting.places.high, hue(flight.term)
     if flight.kind == "vote":
-        ballot(canvas, x, y, width, short_name(flight.text), term, palette, high=high)
+        ticked = f"✓{short_name(flight.text)}"  # A plain name looks like a node.
+        ballot(canvas, x, y, width, ticked, term, palette, high=high)
     elif flight.kind == "snapshot":
         paint_snapshot(painting, x, y, width, flight.text, term, palette)
     else:
