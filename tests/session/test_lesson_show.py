@@ -961,6 +961,58 @@ def test_at_the_learners_turn_the_progress_bar_promises_no_more_pictures() -> No
     assert scene.progress_terms[scene.progress_place + 1 :] == ()
 
 
+@pytest.mark.parametrize(
+    ("lesson", "step", "commands"),
+    [
+        ("vote-rule", "shorter-wins", [Propose("y=4"), Crash("n2"), Heal()]),
+        ("figure-8", "erase", [Crash("n1"), Restart("n5"), SetTimer("n5", 0)]),
+        ("partition-recovery", "survive", [Crash("n1"), Heal()]),
+    ],
+)
+def test_the_number_of_pictures_stays_the_same_until_the_verdict(
+    lesson: str, step: str, commands: list[AnyCommand]
+) -> None:
+    show, counts = course_step(lesson, step), set()
+    for command in commands:
+        show.finish()
+        show.do(command)
+
+    while show.is_playing:
+        counts.add(len(show.players[0].scene().progress_terms))
+        show.tick(500)
+
+    assert show.play.passed
+    assert counts == {len(show.players[0].scene().progress_terms)}
+
+
+def test_the_learners_own_try_gets_the_lessons_reason_for_a_broken_guarantee() -> None:
+    show = course_step("disks", "two-leaders")
+    for command in (Crash("n2"), Restart("n2"), Restart("n3"), SetTimer("n3", 0)):
+        show.finish()
+        show.do(command)
+
+    reasons = {it.sentence: it.reason for it in show.players[0].show.beats}
+    assert reasons["n2 votes twice in term 1: for n1 and for n3."] == "A restart erased the first vote."
+
+
+def test_a_hint_does_not_suggest_a_crash_that_has_happened() -> None:
+    show = course_step("partition-recovery", "survive")
+    show.do(Crash("n1"))
+
+    show.play.hint()
+
+    assert show.play.hints_shown[0].startswith("Without n1 and n5")
+
+
+def test_a_flying_confirmation_has_a_tick_so_that_it_does_not_look_like_a_node() -> None:
+    show = course_step("why-logs", "more-than-half")
+    show.watch()
+    while not show.players[0].scene().flying:
+        show.tick(50)
+
+    assert "✓n2" in "".join(CellDrawing(80, 13, DARK).draw(show.players[0].scene()).lines())
+
+
 def test_after_a_lost_election_the_winner_first_asks_for_votes() -> None:
     show = course_step("commit", "is-it-lost")
     show.answer(show.play.step.answer)

@@ -31,13 +31,13 @@ So in a step with no other commands, the animation doesn't pause before a failur
 
 
 class Outcome(NamedTuple):
-    """Says whether a try reaches its goal. If the try fails first, `fails_at_us` is the time of this `failure`.
+    """Says whether a try reaches its goal, or ends with a `failure` first.
 
-    The event at `position` decides the try. Without a verdict, `position` is None.
+    The event at `position` decides the try, at the time `at_us`. Without a verdict, both are None.
     """
 
     is_solved: bool = False
-    fails_at_us: int | None = None
+    at_us: int | None = None
     failure: str = ""
     position: int | None = None
 
@@ -53,12 +53,14 @@ class Outlook(NamedTuple):
     The animation must wait for the learner before `stop_us`, unless this is None. `is_solved` means that the goal
     will be reached. If the learner can't prevent a failure any more, nobody looks at the goal, and this is false.
     `will_fail` means that the animation waits because the try is about to fail.
+    `verdict_us` is the time of the verdict, or None if there is none in sight.
     """
 
     shows: list[Show]
     is_solved: bool = False
     stop_us: int | None = None
     will_fail: bool = False
+    verdict_us: int | None = None
 
 
 def look_ahead(play: LessonPlay, firsts: Sequence[int], last_command: str) -> Outlook:
@@ -77,16 +79,23 @@ def look_ahead(play: LessonPlay, firsts: Sequence[int], last_command: str) -> Ou
     if play.verdict is not None:
         return Outlook(shows)
     result = outcome(step, clusters, news, now_us)
-    if last_command in step.tested_by:
+    return _with_stop(play, shows, result, last_command)._replace(verdict_us=result.at_us)
+
+
+def _with_stop(play: LessonPlay, shows: list[Show], result: Outcome, last_command: str) -> Outlook:
+    """Return the beats of an open try, with the time at which the animation must wait for the learner."""
+    if last_command in play.step.tested_by:
         return Outlook(shows, result.is_solved)
     if last_command and not result.is_solved and (arrival_us := slow_arrival_us(play)):
         return Outlook(shows, stop_us=arrival_us)
     if play.allowed <= _REQUESTS:
         return Outlook(shows)
     picks_candidate = "timer" in play.allowed and last_command in ("crash", "restart")
-    if result.is_solved or (result.fails_at_us is not None and not picks_candidate):
-        return Outlook(shows, result.is_solved, result.fails_at_us, will_fail=not result.is_solved)
-    stops_us = (result.fails_at_us, _first_unwanted_election(play, shows, picks_candidate=picks_candidate))
+    if result.is_solved:
+        return Outlook(shows, is_solved=True)
+    if result.is_decided and not picks_candidate:
+        return Outlook(shows, stop_us=result.at_us, will_fail=True)
+    stops_us = (result.at_us, _first_unwanted_election(play, shows, picks_candidate=picks_candidate))
     return Outlook(shows, stop_us=min((it for it in stops_us if it is not None), default=None))
 
 
@@ -115,8 +124,8 @@ def outcome(
         for failure, fail in fails:
             fail.see(name, event, clusters[name])
             if fail.met:
-                return Outcome(fails_at_us=event.at_us, failure=failure, position=position)
+                return Outcome(at_us=event.at_us, failure=failure, position=position)
         goal.see(name, event, clusters[name])
         if goal.met:
-            return Outcome(is_solved=True, position=position)
+            return Outcome(is_solved=True, at_us=event.at_us, position=position)
     return Outcome()

@@ -30,6 +30,7 @@ class Playlist(Struct):
     With `is_ahead`, the beats come from copies that have run ahead of the lesson's clusters. If the learner's try fails
     there, or can't make progress, the playlist ends early.
     `held_back` then has the remaining beats. Otherwise it is None.
+    If the copies have reached a verdict, `verdict_us` is its time. Later beats will not play.
     """
 
     is_ahead: bool = False
@@ -37,6 +38,7 @@ class Playlist(Struct):
     now: ListedBeat | None = None
     coming: list[ListedBeat] = []
     held_back: list[ListedBeat] | None = None
+    verdict_us: int | None = None
 
     def add(self, cluster: int, show: Show, *, skips_lost_elections: bool) -> None:
         """Add a cluster's beats, in the order of time. If the beats are ahead, skip those in which nothing happens.
@@ -61,7 +63,8 @@ class Playlist(Struct):
 
     def unplayed(self, cluster: int, show: Show) -> frozenset[int]:
         """Return the numbers of a cluster's beats that this playlist doesn't play."""
-        return frozenset(range(len(show.beats))) - {it.beat for it in self.begun + self.coming if it.cluster == cluster}
+        coming = [it for it in self.coming if self.verdict_us is None or it.at_us <= self.verdict_us]
+        return frozenset(range(len(show.beats))) - {it.beat for it in self.begun + coming if it.cluster == cluster}
 
     def end_at(self, at_us: int) -> None:
         """Play all beats up to `at_us`, even those that were held back. Drop the later beats."""
@@ -91,5 +94,7 @@ def adapt_beats(play: LessonPlay, show: Show) -> None:
                 explain_newer_log(show.timeline, beat)
         if is_open_task and beat.kind == "stays" and longer_logs(show.timeline.state(beat.position)):
             beat.reason = ""  # The reason says how to repair the logs, and this can be the task.
+        if is_open_task and beat.kind == "broken":  # Unlike other beats, this one has the same cause in every try.
+            beat.reason = next((it.why for it in play.step.beats if it.see == "broken" and it.why), beat.reason)
     if play.lesson.has_simple_commits:
         show.simplify_commits()

@@ -302,7 +302,8 @@ class LessonShow:
     def play_on(self) -> None:
         """Let time pass without an action, and animate what happens."""
         if beats := self._playlist.held_back:
-            self.paused, self._playlist = False, Playlist(is_ahead=True, coming=beats)
+            self.paused = False
+            self._playlist = Playlist(is_ahead=True, coming=beats, verdict_us=self._playlist.verdict_us)
             self._next()
             return
         self._follow()
@@ -320,7 +321,8 @@ class LessonShow:
             [
                 self._beats_after(lane, first) if lane.position > first else None
                 for lane, first in zip(lanes, self._first_positions(), strict=True)
-            ]
+            ],
+            Playlist(),
         )
 
     def _beats_after(self, lane: Lane, first: int) -> Show:
@@ -356,11 +358,11 @@ class LessonShow:
             # An animation of the future can stop only after a whole beat, when the disks have saved these entries.
             self.watch()
         else:
-            self._begin(outlook.shows, is_ahead=True, stop_us=outlook.stop_us)
+            self._begin(outlook.shows, Playlist(is_ahead=True, verdict_us=outlook.verdict_us), outlook.stop_us)
 
-    def _begin(self, shows: Sequence[Show | None], *, is_ahead: bool = False, stop_us: int | None = None) -> None:
-        """Start to play each cluster's beats. Stop before `stop_us`, so that the learner has time to act."""
-        self.paused, self._playlist = False, Playlist(is_ahead)
+    def _begin(self, shows: Sequence[Show | None], playlist: Playlist, stop_us: int | None = None) -> None:
+        """Put each cluster's beats into `playlist`, and play them. Stop before `stop_us`, so the learner can act."""
+        self.paused, self._playlist = False, playlist
         is_brief = self.play.step.is_task and self.play.lesson.skips_lost_elections
         for number, (lane, show) in enumerate(zip(self.play.session.lanes, shows, strict=True)):
             if show is not None:
