@@ -438,9 +438,17 @@ def test_each_node_names_the_last_list_in_its_log_and_is_not_dashed(number: int)
         for picture in (act.start, act.end):
             shapes = Drawing(DARK).painting(picture).shapes()
             for row in picture.rows:
-                used = ["uses old list", *(labels[it.text] for it in row.log if it.text in labels)][-1]
+                old = "old list, no vote" if row.name in ("n4", "n5") else "uses old list"
+                used = [old, *(labels[it.text] for it in row.log if it.text in labels)][-1]
                 assert " ".join(it.text for it in shapes if it.key.startswith(f"{row.name} group")) == used
                 assert not row.is_learner
+
+
+def test_no_text_covers_the_list_of_a_node_that_is_in_both_lists() -> None:
+    shapes = drawn(scene(11), 0)
+
+    assert scene(11).act(0).end.frames
+    assert not any(key.startswith("frame n3") for key in shapes)
 
 
 def drawn(show: Show, step: int) -> dict[str, Shape]:

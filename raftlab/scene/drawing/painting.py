@@ -182,7 +182,7 @@ def _frames(layout: Layout) -> list[Shape]:
             found.append(Text(f"{key} label" + "+" * at, 1, x, y, line, size, colour, bold=True))
     right = layout.places.width - layout.places.margin - 8
     for name, y in layout.y.items():
-        if sum(name in nodes for _, nodes in layout.picture.frames) == 2:
+        if sum(name in nodes for _, nodes in layout.picture.frames) == 2 and name not in layout.groups:
             lines = two_lines(tr("{node} is in both frames.", node=name))
             room = right - layout.places.log_x - layout.rows[name].filled(layout.columns) * layout.places.column
             size = min(size_to_fit(it, 40, max(1, room), bold=True) for it in lines)

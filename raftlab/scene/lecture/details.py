@@ -146,7 +146,9 @@ def with_used_lists(picture: Picture, cluster: Cluster, old: Sequence[str], new:
         config = config_of(cluster, name)
         if config.outgoing:
             return tr("uses both")
-        return tr("uses old list") if set(config.voters) == set(old) else tr("uses new list")
+        if set(config.voters) != set(old):
+            return tr("uses new list")
+        return tr("uses old list") if name in old else tr("old list, no vote")
 
     picture = picture.with_each_row(lambda it: replace(it, group=label(it.name), is_learner=False))
     lists = tr("old list: {nodes}", nodes=" ".join(old)), tr("new list: {nodes}", nodes=" ".join(new))
