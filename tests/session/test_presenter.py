@@ -821,7 +821,7 @@ def test_a_commit_of_another_client_does_not_look_like_the_teachers_entry() -> N
     press(it, "4", "/", "w", "pagedown", "pagedown", "pagedown")
 
     assert scene_of(it).sentence == "n3 commits `x=2`."
-    assert scene_of(it).reason == "A client sent `x=2`. Your `z=2` is not in n3's log."
+    assert scene_of(it).reason == "`x=2` came from a client. Your `z=2` is not in n3's log."
     assert not any(row.is_dim for row in scene_of(it).after.rows)
     assert not scene_of(it).after.marked
 
@@ -834,7 +834,7 @@ def test_the_first_caption_about_a_command_of_the_workload_says_whose_it_is(keys
     first = next(number for number, beat in enumerate(show.beats) if "`x=2`" in beat.sentence)
 
     for at_ms in (0, show.result_ms(first)):
-        assert show.scene(first, at_ms).reason.startswith("A client sent `x=2`.")
+        assert show.scene(first, at_ms).reason.startswith("`x=2` came from a client.")
     assert not any("sent `z=2`" in beat.reason for beat in show.beats)
 
 

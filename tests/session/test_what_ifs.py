@@ -1,5 +1,6 @@
 """A teacher interrupts a scenario, and the captions and labels stay true."""
 
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -20,6 +21,7 @@ from raftlab.session.parts import recorded, scenario_part
 from raftlab.session.presenter import Presenter
 
 FAST_JOINT = "tests/data/stories/joint-fast.yaml"
+JOINT_REMOVAL = "tests/data/stories/joint-removal.yaml"
 TWO_CUT_OFF = "tests/data/stories/two-nodes-cut-off.yaml"
 
 
@@ -43,6 +45,16 @@ def presenter_after(name: str, caption: str, keys: str) -> Presenter:
 
 def scene_after(name: str, caption: str, keys: str) -> Scene:
     return presenter_after(name, caption, keys).player.scene()
+
+
+@pytest.mark.parametrize(("never_ran", "word"), [("true", "start"), ("false", "restart")])
+def test_the_key_r_starts_a_node_that_has_never_run(tmp_path: Path, never_ran: str, word: str) -> None:
+    path = tmp_path / "a.yaml"
+    path.write_text(f"{{nodes: 3, until: 1s, script: [{{at: 0s, crash: {{node: n3, never-ran: {never_ran}}}}}]}}")
+
+    offers = presenter_after(str(path), "becomes the leader", "").offers
+
+    assert offers.allowed(offers.node_hints("n3")) == (("r", word),)
 
 
 def test_a_terminal_puts_no_cross_beside_a_heartbeat_that_arrives() -> None:
@@ -321,7 +333,7 @@ def test_the_end_names_the_committed_voters_and_not_those_of_an_old_leader(name:
 
 
 def test_a_commit_of_older_entries_does_not_name_its_own_entry_again() -> None:
-    beats = presenter_after("removed-leader", "", "> 1 z").player.show.beats
+    beats = presenter_after(JOINT_REMOVAL, "", "> 1 z").player.show.beats
 
     assert ["older `x=11`" in it.reason for it in beats if "commits `x=11`" in it.sentence] == [False]
 
@@ -385,11 +397,12 @@ HALVES = "/ 1 2 3 enter"
         ("exactly-once", "Now entries 2 and 3", "w", "This also commits the older entry 2."),
         ("exactly-once", "Now entries 2 and 3", "2 c > > > > > > 1 r", "commits the older entry 2 and entry 3."),
         (SINGLE, "removes n3", "/ 1 3 enter", "can't reach n2 and n4. Leader n1 reaches too few voters"),
-        (SINGLE, "counts n4", "2 c 1 c", "No running node uses n1's new list of voters. Too few voters still run."),
-        (SINGLE, "removes n3", "1 c", "No running node uses n1's new list of voters. A majority still runs."),
+        (SINGLE, "counts n4", "2 c 1 c", "is a new list of voters. No running node uses it. Too few voters still run."),
+        (SINGLE, "removes n3", "1 c", "No running node uses it. Enough voters still run."),
         (JOINT, "n1 adds entry 4", HALVES, "no vote from an old voter. It needs votes from 2 old voters."),
         (JOINT, "n1 adds entry 4", HALVES, "n1 has no votes. It isn't in its own list of voters."),
-        (JOINT, "no longer counts itself", "1 c", "Enough old and new voters still run."),
+        (JOINT, "no longer counts itself", "1 c", "Entry 4 is a new list of voters. No running node uses it."),
+        (JOINT_REMOVAL, "n1 commits", "1 /", "`x=13` came from a client. n1 doesn't count itself. 0 of 3 voters are"),
         (JOINT, "Can n1 commit", "5 c", 'n1 commits "old+new". Now n1 can add an entry'),
         (JOINT, "Can n1 commit", "5 c 6 c", "Leader n1 reaches too few new voters to commit"),
         (JOINT, "First, n4", "2 c 3 c", "Leader n1 reaches too few old voters to commit"),
@@ -401,6 +414,13 @@ def test_a_what_if_says_which_voters_and_entries_count(name: str, caption: str, 
     assert any(words in it for it in captions_after(name, caption, keys))
 
 
+@pytest.mark.parametrize(("caption", "skipped"), [("n5 confirms", 'n1 commits "old+new". '), ("So n1 commits", "")])
+def test_an_action_names_a_commit_that_it_skips(caption: str, skipped: str) -> None:
+    message = presenter_after(JOINT, caption, "1 c").view().message
+
+    assert message.startswith(f"Just before that: {skipped}n1 adds entry 4")
+
+
 def test_a_leader_that_reaches_most_nodes_can_still_reach_too_few_voters() -> None:
     cluster = presenter_after(JOINT, "no longer counts itself", "5 c 6 c").player.state()
 
@@ -410,7 +430,7 @@ def test_a_leader_that_reaches_most_nodes_can_still_reach_too_few_voters() -> No
 def test_a_crash_gets_no_verdict_if_a_list_on_its_way_can_change_the_majority() -> None:
     crash, *later = captions_after(SINGLE, "removes n3", "3 c 1 c")
 
-    assert crash == "Leader n1 crashes. No running node uses n1's new list of voters."
+    assert crash == "Leader n1 crashes. Entry 29 is a new list of voters. No running node uses it."
     assert any("becomes the leader" in it for it in later)
 
 

@@ -166,13 +166,14 @@ def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], see
         new = [it for it in dict.fromkeys(quoted) if it in unnamed]
         unnamed -= set(new)
         if new and not beat.is_about("client.again"):  # This beat's sentence already names the client.
-            beat.wording.command_origin = tr("A client sent {what}.", what=listed([f"`{it}`" for it in new]))
+            # The reason can start with a number. After a command, it would read like a decimal: "x=13. 0 of 3".
+            beat.wording.command_origin = tr("{what} came from a client.", what=listed([f"`{it}`" for it in new]))
             beat.reason = sentences(beat.wording.command_origin, beat.reason)
         if own and isinstance(beat, Commit) and beat.is_about("entry.commit", "entry.can"):
             leader = timeline.state(beat.position).nodes[beat.node]
             entry = leader.log.entry(beat.index)
             is_missing = not leader.log.snapshot_index and all(it.text != own[-1] for it in leader.log)
             if is_missing and entry and entry.text in sent:
-                text = tr("A client sent {what}. Your `{command}` is not in {leader}'s log.")
+                text = tr("{what} came from a client. Your `{command}` is not in {leader}'s log.")
                 beat.reason = text.format(what=beat.what, command=own[-1], leader=leader.name)
                 beat.look.compares_logs = True

@@ -32,11 +32,13 @@ class TeacherAction:
 
     def finish_step(self) -> None:
         """Go to the end of the node's step, because a command can't interrupt it."""
-        player = self._player
+        player, shown = self._player, self._player.beat
         if not player.finish_step():
             return
         beat, self.skipped = player.current_beat, player.scene().sentence.replace("`", "")
-        if isinstance(beat, Commit) and beat.commits_older:
+        if any(it.is_about("conf.safe") for it in player.show.beats_up_to(player.beat)[shown + 1 : -1]):
+            self.skipped = sentences(tr('{node} commits "old+new".', node=beat.node), self.skipped)
+        elif isinstance(beat, Commit) and beat.commits_older:
             self.skipped = sentences(self.skipped, tr("All entries before it are committed, too."))
         elif player.show.is_lecture and beat.kind == "entry.commit":
             self.skipped = sentences(self.skipped, tr("A majority had already confirmed it."))

@@ -13,6 +13,7 @@ from raftlab.scene.reach import has_majority, longer_logs, members, sides
 from raftlab.scene.story.after_action import waits_for_new_entry
 from raftlab.scene.story.status import why_request_waits
 from raftlab.session.actions import ACTIONS
+from raftlab.session.cluster_keys import is_first_start
 from raftlab.session.presenter.keys import (
     COMMAND_HINTS,
     CRASH,
@@ -174,7 +175,12 @@ class Offers:
         return tuple(self._named((key, words)) for key, words in dict.fromkeys(hints) if key not in refusals)
 
     def _named(self, hint: Key) -> Key:
-        """Return the hint. If its key is `m`, and offers only one action, name this action."""
+        """Return the hint. If its key is `m`, and offers only one action, name this action.
+
+        A node that has never run can only start, not restart.
+        """
+        if hint == RESTART and is_first_start(self.player.state()):
+            return (hint[0], tr_as("a program", "start"))
         words = self.more_commands() if hint == MORE else []
         labels = [it.label for it in ACTIONS.values() if it.word in words]
         return (hint[0], labels[0]) if len(labels) == 1 else hint

@@ -8,7 +8,7 @@ from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.model import LEADER
 from raftlab.core.quorum import is_quorum, voters_of
-from raftlab.language import listed, tr, tr_count
+from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, loses_all, reached, runs, share_in_words, weakest
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import WaitingEntries
@@ -85,7 +85,9 @@ def _draft(cluster: Cluster, leader: str, entries: list[Entry], reachable: list[
         because = tr("The messages of {leader} reach {nodes}, but no answer comes back.")
         return Draft(text, because.format(leader=leader, nodes=list_or_count(unheard)))
     count, total, group = weakest(config, reachable)
-    share = share_in_words(count, total, group or ("voters" if config.learners else "nodes"))
+    share = share_in_words(
+        count, total, group or ("voters" if config.learners or total < len(cluster.nodes) else "nodes")
+    )
     if len(entries) == 1:
         because = tr_count(
             "{share} is not a majority, so {leader} can't commit it.",
@@ -102,4 +104,6 @@ def _draft(cluster: Cluster, leader: str, entries: list[Entry], reachable: list[
             share=share,
             leader=leader,
         )
+    if leader not in voters_of(config):
+        because = sentences(tr("{leader} doesn't count itself.", leader=leader), because)
     return Draft(text, because)
