@@ -352,8 +352,7 @@ def test_removed_leader() -> None:
     run = shipped("removed-leader")
 
     (left,) = run.all(e.BecameFollower, node="n1", rule="leave_cluster")
-    joint, appended = run.all(e.ConfigChanged, node="n1")
-    assert joint.config.outgoing
+    (appended,) = run.all(e.ConfigChanged, node="n1")
     assert appended.config.members() == ("n2", "n3", "n4")
     assert run.all(e.CommitAdvanced, appended.at_us / 1e6, left.at_us / 1e6 + 1e-6, node="n1")
     assert left.at_us > appended.at_us

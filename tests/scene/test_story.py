@@ -592,7 +592,10 @@ def test_nodes_with_an_older_list_of_voters_can_still_be_a_majority() -> None:
 
 @pytest.mark.parametrize(
     ("name", "sentence"),
-    [("removed-leader", "Entry 13 lists only the new voters."), ("stale-read", "n1 refuses the read.")],
+    [
+        ("tests/data/stories/joint-removal.yaml", "Entry 13 lists only the new voters."),
+        ("stale-read", "n1 refuses the read."),
+    ],
 )
 def test_a_story_names_the_step_that_ends_a_change_or_a_read(name: str, sentence: str) -> None:
     assert sentence in [beat.sentence for beat in show(name).beats]
