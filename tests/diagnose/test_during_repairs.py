@@ -90,7 +90,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("leader-hangs-in-shutdown", "no leader from 02:53:55", "was stopped with a signal"),
         ("hung-leader-killed", "no leader for about 42.8 s", "first: Let your service manager"),
         ("crash-then-two-pairs", "The groups were n2+n3 and n4+n5.\nn5 asked", "Also found: n1 was down"),
-        ("crash-then-two-pairs", "first: If n1 is still down", "rebuild"),
+        ("crash-then-two-pairs", "first: If n1 is still down", "n5 could not reach"),
         ("two-pairs-and-restart", "first: Test the connection from n4 to n3", "first: On n1's machine"),
         ("partition-then-new-leader-dies", "Then n5 went down", "The groups were"),
         ("deaf-leader-of-five", "got too few answers, although its own messages reached", "could not hear"),

@@ -203,7 +203,10 @@ def test_a_log_file_cannot_put_code_into_a_command(tmp_path: Path) -> None:
     [
         ("split-vote", "Nothing went wrong. n3 leads term 2."),
         ("leadership-transfer", "Nothing went wrong. n3 leads term 2."),
-        ("removed-leader", "Nothing went wrong. n3 leads term 2. Somebody removed n1."),
+        (
+            str(Path(__file__).parents[1] / "data/stories/joint-removal.yaml"),
+            "Nothing went wrong. n3 leads term 2. Somebody removed n1.",
+        ),
         ("leader-crash", "Leader n4 crashed, and n5 replaced it."),
         ("symmetric-partition", "The links between n1+n2 and n3+n4+n5 were cut."),
         (

@@ -265,7 +265,7 @@ def test_refused_pre_votes_show_that_an_old_leader_can_still_send(
 
     headline = diagnosed(tmp_path / "logs").headline
 
-    assert headline.startswith("a could not hear leader b, but a's messages" if arrives else "a was probably cut")
+    assert headline.startswith("Leader a got too few answers, although its own" if arrives else "a was probably cut")
 
 
 @pytest.mark.parametrize(

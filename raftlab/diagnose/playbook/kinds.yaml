@@ -1022,6 +1022,7 @@ two-leaders:
 
 # -- processes ---------------------------------------------------------------------------------------------------
 shutdown-hangs:
+  only_restart: back
   traits: [only-own-settings]
   sign: down
   each: sign
