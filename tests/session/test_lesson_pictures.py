@@ -2006,3 +2006,16 @@ def test_a_lesson_can_hide_the_logs_until_an_entry_is_not_empty() -> None:
     show.finish()
 
     assert show.players[0].scene().after.row("n3").log[-1].text == "-n1"
+
+
+@pytest.mark.parametrize("size", [(78, 13), (98, 38)])
+@pytest.mark.parametrize(
+    ("name", "step", "label"), [("single-server-changes", 10, "learner"), ("etcd-from-zero", 5, "not in the cluster")]
+)
+def test_a_label_does_not_cover_the_words_not_started(name: str, step: int, label: str, size: tuple[int, int]) -> None:
+    show = at(name, step)
+    scenes = [show.players[0].scene(), *(show.players[0].scene() for _ in results(show))]
+
+    drawn = ["".join(CellDrawing(*size, DARK).draw(it).lines()[2:]) for it in scenes]
+
+    assert any("not started" in it and label in it for it in drawn)

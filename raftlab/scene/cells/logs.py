@@ -144,7 +144,7 @@ def _paint_label(painting: Painting, row: Row, label: str, palette: Palette) -> 
     if fits_left and (place == "node" or (row.role in ("leader", "old") and not row.memory)):
         painting.canvas.text(left, y, label, palette.ink)
     elif place == "log":
-        x = places.log_x + painting.picture.before_label(row, painting.columns) * places.entry_width
+        x = _after_log_x(painting, row)
         lines = _lines_after_log(painting, row, label)
         for down, line in enumerate(lines, -1 if len(lines) == 3 else 0):
             painting.canvas.text(x, y + down, line, ink)
@@ -152,10 +152,16 @@ def _paint_label(painting: Painting, row: Row, label: str, palette: Palette) -> 
         painting.canvas.text(places.log_x, y + 1 + places.edge, label, ink)
 
 
+def _after_log_x(painting: Painting, row: Row) -> int:
+    """Return where a label begins: after a row's entries, or after the words "not started"."""
+    entries = painting.picture.before_label(row, painting.columns) * painting.places.entry_width
+    return painting.places.log_x + max(entries, cells(tr("not started")) + 1 if row.never_ran else 0)
+
+
 def _lines_after_log(painting: Painting, row: Row, label: str) -> list[str]:
     """Return the lines of a label, or nothing if it doesn't fit. Half of a label would only confuse the reader."""
     places = painting.places
-    room = places.width - places.log_x - painting.picture.before_label(row, painting.columns) * places.entry_width
+    room = places.width - _after_log_x(painting, row)
     if cells(label) <= room:
         return [label]
     lines = wrap(label, room) if places.high and room >= 2 else []
@@ -166,7 +172,7 @@ def _group_after_log(painting: Painting, row: Row) -> str:
     """Return a node's group in brackets, or "" if the log leaves no room. A bare word would look like an entry."""
     if row.last and not row.log:  # The words about the last entry use this place.
         return ""
-    room = painting.places.width - painting.places.log_x - row.filled(painting.columns) * painting.places.entry_width
+    room = painting.places.width - _after_log_x(painting, row)
     return f"({row.group})" if row.group and cells(row.group) + 2 <= room else ""
 
 
