@@ -186,4 +186,6 @@ def _other_stop(known: Evidence, main: Finding, gaps: list[Period]) -> str:
     stop = known.history.last("down", leader.node, at_us - _STOP_AND_GAP, at_us + _STOP_AND_GAP)
     if not stop or stop.unseen or known.history.first("lost-majority", leader.node, leader.at_us, stop.at_us):
         return ""
+    if stop.hangs:
+        return fill(tr("This period begins while leader {node} hangs in its shutdown."), {"node": leader.node})
     return fill(tr("This period begins when leader {node} stops."), {"node": leader.node})

@@ -111,6 +111,11 @@ class Sign(Struct, eq=False):
         return self.how == "sudden"
 
     @property
+    def hangs(self) -> bool:
+        """Return whether this is a "down" period in which the node's process hangs in its shutdown."""
+        return "still_logs" in self.marks
+
+    @property
     def is_signal(self) -> bool:
         return self.how == "signal"
 

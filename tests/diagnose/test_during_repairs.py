@@ -58,7 +58,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "forced-after-lost-disks", "power-cut-damages-two",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 "cut-off-after-the-step-down" is "cut-off-while-one-is-down", but n2's first election comes one second later.
-"leader-hangs-in-shutdown" and "hung-leader-killed" are edited: n3 ignores vote requests instead of ending its shutdown.
+"leader-hangs-in-shutdown" and "hung-leader…" are edited: n3 ignores vote requests instead of ending its shutdown.
 A real etcd 3.5 has done this once. "crash-then-two-pairs", "two-pairs-and-restart" and "deaf-leader-of-five" have other
 paths. "slow-disks-and-deaf-leader" is made up. "second-voter-and-stop",
 "denied-then-killed-3h", "old-partition-then-crash-loop", "link-back-still-deaf" and "their-leader-dies" are edited
@@ -88,6 +88,11 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
     [
         ("leader-hangs-in-shutdown", "first: If n3's process still runs, end it", "n3 is down"),
         ("leader-hangs-in-shutdown", "no leader from 02:53:55", "was stopped with a signal"),
+        ("hung-leader-then-stop", "first: If n3 is still down", "first: Test"),
+        ("hung-leader-then-stop", "n3 is down", "If n3's process still runs"),
+        ("hung-leader-killed", "while leader n3 hangs", "when leader n3 stops"),
+        ("unreadable-wal-34", "`member/snap` of n1 and n2 to another place.", "another place. Do this step"),
+        ("crash-then-two-pairs", "keep its disk", "a majority will be running"),
         ("hung-leader-killed", "no leader for about 42.8 s", "first: Let your service manager"),
         ("crash-then-two-pairs", "The groups were n2+n3 and n4+n5.\nn5 asked", "Also found: n1 was down"),
         ("crash-then-two-pairs", "first: If n1 is still down", "n5 could not reach"),

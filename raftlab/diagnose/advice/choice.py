@@ -99,7 +99,8 @@ def _program(history: ClusterHistory, system: System) -> str:
 
 def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, ...]:
     """Return the actions of the finding about `node`. If they name only this node, advise to repeat them."""
-    own = [it for it in first.do_first if it.mentions.intersection(first.nodes) and not it.mentions.issuperset(nodes)]
+    named = (it for it in first.do_first if it.mentions.intersection(first.nodes) and it.purpose != "once")
+    own = [it for it in named if not it.mentions.issuperset(nodes)]
     once = [it for it in first.do_first if it.purpose == "new-cluster"]
     values = {"node": node, "rest": [it for it in nodes if it not in first.nodes]}
     # Some steps affect all nodes, so nobody should repeat them: a new cluster, or a check of the network.

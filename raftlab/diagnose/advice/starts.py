@@ -73,8 +73,7 @@ def _quick_repair(known: Evidence, findings: tuple[Finding, ...]) -> Action | No
 
 def enough_to_start(known: Evidence, findings: tuple[Finding, ...]) -> list[str]:
     """Return the nodes that only need a start, if they give a majority without the nodes that have trouble."""
-    # These kinds name no damage.
-    harmless = {*kinds_with("needs-only-a-start"), "no-majority", "all-cut-off", "new-voter-missing"}
+    harmless = {*kinds_with("needs-only-a-start"), "no-majority", "new-voter-missing"}  # These kinds name no damage.
     troubled = {node for finding in findings if finding.kind not in harmless for node in finding.nodes}
     troubled |= not_back_after(known.history, DATA_IS_GONE + DATA_IS_DAMAGED)
     good = known.voters.difference(troubled, known.missing)
@@ -84,9 +83,9 @@ def enough_to_start(known: Evidence, findings: tuple[Finding, ...]) -> list[str]
 
 
 def _last_stops(history: ClusterHistory, nodes: set[str]) -> list[Sign]:
-    """Return the last stop of each of these nodes, unless the node has tried to start since then."""
+    """Return the last stop of each of these nodes, unless the node hangs or has tried to start since then."""
     stops = (it for node in sorted(nodes) if (it := history.last("down", node)))
-    return [it for it in stops if not history.first("flags", it.node, it.at_us)]
+    return [it for it in stops if not (it.hangs or history.first("flags", it.node, it.at_us))]
 
 
 def _with_early_start(main: Finding, nodes: list[str]) -> Finding:

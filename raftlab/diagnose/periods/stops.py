@@ -45,7 +45,7 @@ def process_ends(history: ClusterHistory, findings: Sequence[Finding]) -> Iterat
 
 def end_of_process(history: ClusterHistory, down: Sign, findings: Sequence[Finding]) -> Sign:
     """Return the event at which the picture shows the end of this process."""
-    if down.is_signal and "still_logs" not in down.marks:  # A process that hangs is of no use to the cluster.
+    if down.is_signal and not down.hangs:  # A process that hangs is of no use to the cluster.
         return _end_after_signal(history, down)
     return _earliest_evidence(history, down, findings) if down.unseen else down
 

@@ -73,7 +73,7 @@ Purpose = Literal[
     "start",  # The action only starts the nodes in `starts`.
     "check-running",  # The action checks the nodes that it names, and starts them with their old data.
     "check-keys",  # The action checks whether a restored node has the old keys.
-    "once",  # If the main finding has this action, the other findings don't repeat it.
+    "once",  # The user does this only once, even if it fits several findings or several nodes.
     "choose-cluster",  # The action stops one of two clusters. A rebuild makes this unnecessary.
     "find-error",  # The action only asks what stops or blocks the nodes that it names.
     "equal-limits",  # The action gives the nodes in `stops` the same size limit as the other nodes.

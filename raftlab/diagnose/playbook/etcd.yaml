@@ -332,6 +332,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
   # In the second case, `--force-new-cluster` gives the added nodes different data. So we restore the database instead.
   rebuild:
     - text: "{with_bad_database} can't use <with_bad_database:its database|their databases>. If you rebuild the cluster, move the folder `member/snap` of {with_bad_database} to another place."
+      purpose: once
       if_certain: "{with_bad_database} can't use <with_bad_database:its database|their databases>. So move the folder `member/snap` of {with_bad_database} to another place."
       wipes: true
       reason: "At the next start, etcd makes a new database if the WAL still has all entries. If somebody has ever restored this cluster from a snapshot, the new database lacks that snapshot's keys. So keep the moved folder."
@@ -983,8 +984,8 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
         Do this step once for each old directory, and begin with the old cluster's data.
         Read the notes that raftlab prints: the script can skip confirmed writes. If two clusters have changed the same key, only your clients know which value is right. For Kubernetes, skip this step: raftlab can't repeat its transactions.
         To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
-    - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later."
-      reason: When {node} formed its own cluster, it had only its own data. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes. These commands only list the missing writes. Run the second one for each data directory and each copy.
+    - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later. The second command lists such writes. Run it for each data directory and each copy."
+      reason: When {node} formed its own cluster, it had only its own data. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes.
       command: |-
         etcdctl --endpoints=CLIENT_URL snapshot save now.db
         raftlab etcd writes OLD_DIR --not-in now.db

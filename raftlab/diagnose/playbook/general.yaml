@@ -156,6 +156,11 @@ advice:
     - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect, reason: "This command tests the connection to {node}. Run it on the other nodes. Then run it on {node}, with the address of each other node."}
     - text: "{?!has_recovered}Look for changes of the firewall or the network at {time} or shortly before."
   all-cut-off:
+    - &start-others
+      text: "{?!added}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+      purpose: start-if-down
+      starts: [also_down]
+      risk: *keep-disks
     - text: "Check each switch, firewall or proxy that all nodes use. Look for changes at {time} or shortly before."
     - *network
   broken-link:
@@ -170,10 +175,7 @@ advice:
   mute-leader: [*network]
   no-majority:
     - {<<: *hangs, text: "{?added}Check that {quiet}'s machine and its process are running."}
-    - text: "{?!added}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
-      purpose: start-if-down
-      starts: [also_down]
-      risk: *keep-disks
+    - *start-others
     - text: "{?has_recovered}{?!added}Find out why {silent_up} didn't answer at {time}. Read <silent_up:its|their> log <silent_up:file|files>."
       reason: &leader-again "At {back.time}, the cluster had a leader again."
     - {text: "{?has_recovered}{?!added}{?!silent_up}Find out why {silent} <silent:was|were> down at {time}. Read <silent:its|their> log <silent:file|files>.", reason: *leader-again}

@@ -1023,7 +1023,7 @@ two-leaders:
 # -- processes ---------------------------------------------------------------------------------------------------
 shutdown-hangs:
   only_restart: back
-  traits: [only-own-settings]
+  traits: [needs-only-a-start, only-own-settings]
   sign: down
   each: sign
   when: [find_hung_shutdown]
