@@ -131,27 +131,20 @@ def is_voter(cluster: Cluster, node: Node) -> bool:
 
     During a membership change, the nodes have different lists of voters. So we ask the leaders, and the candidates
     of the highest term. If there are none, we ask the nodes that use the list from `configuration`.
-    One "yes" is enough. Each asked node answers from its own list. In two cases, the list of `node` answers instead:
+    One "yes" is enough. Each asked node answers from its own list. In three cases, the list of `node` answers instead:
 
     - The list of `node` has a higher log index. Example: n3 has entry 5, which removes n3. Leader n1 lacks this entry
       and still lists n3. The picture shows n3 without a vote.
     - `node` lists itself as a voter, and the link from the asked node to `node` is cut. Example: leader n1 removes n3,
       but n3 is cut off and can't know this. The picture still shows n3 as a voter.
-
-    While a node uses "old+new", all old voters can still be needed. So they stay voters until "new" is committed.
-    This includes a leader that no longer counts itself.
+    - `node` uses "old+new", and the asked node's list isn't committed yet. Then an old voter can still be needed.
     """
 
     def keeps_own_list(other: Node) -> bool:
         is_later = UNKNOWN not in (node.config_index, other.config_index) and node.config_index > other.config_index
         is_own_voter = node.name in voters_of(config_of(cluster, node.name))
-        return is_later or (is_own_voter and cluster.is_cut(other.name, node.name))
-
-    def is_old_voter(other: Node) -> bool:
-        used, new = (config_of(cluster, it) for it in cluster.nodes), config_of(cluster, other.name).voters
-        return any(node.name in it.outgoing and it.voters == new for it in used) and not is_list_committed(
-            cluster, other
-        )
+        is_joint = own is not UNKNOWN and bool(own.outgoing) and not is_list_committed(cluster, other)
+        return is_later or (is_own_voter and (is_joint or cluster.is_cut(other.name, node.name)))
 
     own = node.config
     if own is not UNKNOWN and own.voters and all(it.config == own for it in cluster.nodes.values()):
@@ -162,7 +155,7 @@ def is_voter(cluster: Cluster, node: Node) -> bool:
     candidates = [it for it in running if it.role is CANDIDATE and it.current_term == newest]
     deciders = [*cluster.leaders(), *candidates] or [it for it in cluster.nodes.values() if it.config == common]
     lists = [config_of(cluster, node.name if keeps_own_list(it) else it.name) for it in deciders]
-    return any(node.name in voters_of(config) for config in lists or [common]) or any(map(is_old_voter, deciders))
+    return any(node.name in voters_of(config) for config in lists or [common])
 
 
 def unlisted_by(cluster: Cluster, node: Node) -> str:

@@ -215,10 +215,10 @@ def test_no_flying_message_covers_the_text_of_its_copy(name: str) -> None:
 
 def test_a_slow_entry_stays_in_the_picture_until_it_arrives_and_covers_no_label() -> None:
     story = show("joint-consensus")
-    scenes = [story.scene(it, story.result_ms(it)) for it in range(3, 12)]
+    scenes = [story.scene(it, story.result_ms(it)) for it in range(3, 13)]
 
     slow = [" ".join(it.flight.target for it in scene.flying) for scene in scenes]
-    assert slow == ["n5 n6", "n5 n6", "n5 n6", "n6", "n6", "n6", "n6", "n6", ""]
+    assert slow == ["n5 n6"] * 3 + ["n6"] * 6 + [""]
     frame = Drawing(DARK).nodes(scenes[1])
     labels = [box(it)[0] for it in frame.still if isinstance(it, Text) and it.text == "new voter"]
     assert max(it.x + it.width for it in frame.moving if isinstance(it, Box)) < min(labels)

@@ -1325,7 +1325,7 @@ def test_an_old_voter_counts_until_the_new_list_is_committed() -> None:
 
     press(it, "1", "c")
 
-    assert not any(row.is_learner for row in stored.after.rows)
+    assert [row.name for row in stored.after.rows if row.is_learner] == ["n1"]
     assert it.view().scene.reason == "The lists of voters differ, so only some nodes count n1 for a majority."
 
 

@@ -203,13 +203,19 @@ def test_nobody_commits_the_joint_entry_if_two_new_voters_crash_at_the_question(
     assert max(it.commit_index for it in lane.state().nodes.values()) == 2
 
 
-def test_all_old_voters_get_their_dashed_rings_together_when_the_new_list_is_committed() -> None:
-    show = presenter_after("joint-consensus", "", "").player.show
-    rows = (show.act(number).end.rows for number in range(13))
+@pytest.mark.parametrize(
+    ("caption", "keys", "dashed"),
+    [
+        ("no longer counts itself", "/ 1 2 3 enter", "n1"),
+        ("store entry 4", "1 c", "n1"),
+        ("aren't dashed yet", "", "n1"),
+        ('confirm "new"', "", "n1 n2 n3"),
+    ],
+)
+def test_the_leader_gets_its_dashed_ring_before_the_other_old_voters(caption: str, keys: str, dashed: str) -> None:
+    rows = scene_after("joint-consensus", caption, keys).after.rows
 
-    dashed = [" ".join(it.name for it in row if it.is_learner) for row in rows]
-
-    assert dashed == ["", *["n4 n5 n6"] * 2, *[""] * 9, "n1 n2 n3"]
+    assert [it.name for it in rows if it.is_learner] == dashed.split()
 
 
 def test_removed_nodes_have_a_label_that_learners_lack() -> None:

@@ -32,7 +32,7 @@ def test_a_label_without_room_is_below_the_picture(address, words):
     assert labels(Reader(f"#/watch/{address}", width=1366)) == []
 
 
-@pytest.mark.parametrize("address", ["exactly-once?step=2", "joint-consensus?step=13"])
+@pytest.mark.parametrize("address", ["exactly-once?step=2", "joint-consensus?step=14"])
 def test_a_label_in_the_picture_is_not_repeated(address):
     assert labels(Reader(f"#/watch/{address}", width=390, height=844)) == []
 
@@ -57,7 +57,7 @@ def test_no_clickable_link_is_visible_beside_a_frame_or_a_list_of_links(address)
 
 
 def test_a_long_label_of_a_node_stays_inside_the_picture():
-    shapes = Reader("#/watch/joint-consensus?step=13", width=390, height=844).now["draw The cluster still"]
+    shapes = Reader("#/watch/joint-consensus?step=14", width=390, height=844).now["draw The cluster still"]
 
     right, _, text, size, *_ = next(values for _, key, _, *values in shapes if key == "n2 group")
 
