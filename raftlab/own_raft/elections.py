@@ -72,7 +72,7 @@ def unexplained_elections(facts: Facts) -> Paragraph | None:
 
 def _after_last_win(facts: Facts, advice: str | Paragraph | None) -> Paragraph | None:
     """Return the advice only if a majority has left the last leader's term. Otherwise this leader can still work."""
-    if not advice or len({it.node for it in _later_terms(facts)}) < _rivals(facts):
+    if not advice or len({it.node for it in _later_terms(facts)}) < _votes_needed(facts):
         return None
     advice = Paragraph.of(advice)
     fact = tr("After term {term}, no election in this recording has a winner.", term=facts.win.term)
@@ -247,7 +247,7 @@ def _majorities(run: Elections) -> int:
     for event in run.events:
         if type(event) is e.VoteGranted and (event.term, event.candidate) in voters:
             voters[event.term, event.candidate].add(event.node)
-    return len({term for (term, _), it in voters.items() if len(it) >= _rivals(run)})
+    return len({term for (term, _), it in voters.items() if len(it) >= _votes_needed(run)})
 
 
 def uncounted_votes(run: Elections) -> Paragraph | None:
@@ -256,10 +256,10 @@ def uncounted_votes(run: Elections) -> Paragraph | None:
         return None
     text = tr(
         "In {count} terms without a winner, a candidate gets at least {votes} votes, including its own vote. "
-        "That is a majority, so these votes are enough to win. "
+        "If {votes} votes are a majority in your cluster, they are enough to win. "
         "If your test doesn't drop or delay the answers, check these things:",
         count=majorities,
-        votes=_rivals(run),
+        votes=_votes_needed(run),
     )
     says_yes = tr("When a node votes for a candidate, its answer must say yes.")
     same_term = tr(
@@ -267,9 +267,9 @@ def uncounted_votes(run: Elections) -> Paragraph | None:
     )
     formula = tr(
         "Your formula for a majority must be right. "
-        "If your cluster has {nodes} voters, a candidate needs {votes} votes.",
+        "If your cluster has exactly {nodes} voters, a candidate needs {votes} votes.",
         nodes=len(run.logs),
-        votes=_rivals(run),
+        votes=_votes_needed(run),
     )
     return Paragraph(text, (says_yes, same_term, _OWN_VOTE, formula))
 
@@ -285,7 +285,7 @@ def stuck_candidates(run: Elections) -> str:
             roles[str(event.node)] = event
     term = max((it.term for it in run.events if type(it) is e.TermAdvanced), default=0)
     stuck = sorted(node for node, it in roles.items() if type(it) is e.BecameCandidate and it.term == term)
-    if len(stuck) < _rivals(run) or any(type(it) is e.BecameLeader and it.term == term for it in run.events):
+    if len(stuck) < _votes_needed(run) or any(type(it) is e.BecameLeader and it.term == term for it in run.events):
         return ""
     return tr(
         "At the end, {nodes} are candidates in term {term}. In the whole run, raftlab sees no candidate that tries "
@@ -320,7 +320,7 @@ def equal_timeouts_at_end(facts: Facts) -> str:
 
 def _equal_timeouts(run: Elections, starts: Iterable[e.BecameCandidate]) -> str:
     """Return advice if candidates start almost together in many terms in a row. Otherwise return ""."""
-    if not run.has_clock or (count := _close_elections(starts, _rivals(run))) < _IN_A_ROW:
+    if not run.has_clock or (count := _close_elections(starts, _votes_needed(run))) < _IN_A_ROW:
         return ""
     return tr(
         "In {count} terms in a row, a majority of the nodes become candidates at almost the same time. Check that "
@@ -329,8 +329,8 @@ def _equal_timeouts(run: Elections, starts: Iterable[e.BecameCandidate]) -> str:
     )
 
 
-def _close_elections(starts: Iterable[e.BecameCandidate], rivals: int) -> int:
-    """Return the length of the longest series of terms in which `rivals` nodes become candidates almost together."""
+def _close_elections(starts: Iterable[e.BecameCandidate], count: int) -> int:
+    """Return the length of the longest series of terms in which `count` nodes become candidates almost together."""
     terms: dict[int, list[int]] = {}
     for start in starts:
         terms.setdefault(start.term, []).append(start.at_us)
@@ -338,11 +338,11 @@ def _close_elections(starts: Iterable[e.BecameCandidate], rivals: int) -> int:
     pauses_us = pauses_us[:1] + pauses_us  # The first term has no pause before it, so it takes the pause after it.
     are_close = []
     for times, pause_us in zip(terms.values(), pauses_us, strict=False):
-        gaps_us = (last - first for first, last in zip(times, times[rivals - 1 :], strict=False))
+        gaps_us = (last - first for first, last in zip(times, times[count - 1 :], strict=False))
         are_close.append(any(it < _ALMOST_TOGETHER * pause_us for it in gaps_us))
     return max((len(list(row)) for is_close, row in groupby(are_close) if is_close), default=0)
 
 
-def _rivals(run: Elections) -> int:
-    """Return how many candidates block an election: a majority, but at least two."""
+def _votes_needed(run: Elections) -> int:
+    """Return the size of a majority of the recorded nodes, but at least 2. So many candidates block an election."""
     return max(2, majority(len(run.logs)))
