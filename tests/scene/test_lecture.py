@@ -438,7 +438,7 @@ def test_each_node_names_the_last_list_in_its_log_and_is_not_dashed(number: int)
         for picture in (act.start, act.end):
             shapes = Drawing(DARK).painting(picture).shapes()
             for row in picture.rows:
-                old = "old list, no vote" if row.name in ("n4", "n5") else "uses old list"
+                old = "not yet a voter" if row.name in ("n4", "n5") else "uses old list"
                 used = [old, *(labels[it.text] for it in row.log if it.text in labels)][-1]
                 assert " ".join(it.text for it in shapes if it.key.startswith(f"{row.name} group")) == used
                 assert not row.is_learner

@@ -148,7 +148,7 @@ def with_used_lists(picture: Picture, cluster: Cluster, old: Sequence[str], new:
             return tr("uses both")
         if set(config.voters) != set(old):
             return tr("uses new list")
-        return tr("uses old list") if name in old else tr("old list, no vote")
+        return tr("uses old list") if name in old else tr("not yet a voter")
 
     picture = picture.with_each_row(lambda it: replace(it, group=label(it.name), is_learner=False))
     lists = tr("old list: {nodes}", nodes=" ".join(old)), tr("new list: {nodes}", nodes=" ".join(new))
