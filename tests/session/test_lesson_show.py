@@ -1002,6 +1002,7 @@ def test_a_hint_does_not_suggest_a_crash_that_has_happened() -> None:
     show.play.hint()
 
     assert show.play.hints_shown[0].startswith("Without n1 and n5")
+    assert show.play.hint() == "When n1 is down, repair the network (`x`)."
 
 
 def test_a_flying_confirmation_has_a_tick_so_that_it_does_not_look_like_a_node() -> None:
