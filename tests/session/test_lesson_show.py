@@ -985,14 +985,18 @@ def test_the_number_of_pictures_stays_the_same_until_the_verdict(
     assert counts == {len(show.players[0].scene().progress_terms)}
 
 
-def test_the_learners_own_try_gets_the_lessons_reason_for_a_broken_guarantee() -> None:
-    show = course_step("disks", "two-leaders")
+@pytest.mark.parametrize("say", ["", "n2 restarts."])
+def test_the_learners_own_try_gets_the_lessons_reason_unless_it_explains_another_sentence(say: str) -> None:
+    lesson, words = open_lesson("disks")
+    step = next(it for it in lesson.steps if it.id == "two-leaders")
+    step = replace(step, beats=(replace(step.beats[0], say=say),))
+    show = LessonShow(LessonPlay(replace(lesson, steps=(step,)), words, Progress(None), step.id))
     for command in (Crash("n2"), Restart("n2"), Restart("n3"), SetTimer("n3", 0)):
         show.finish()
         show.do(command)
 
     reasons = {it.sentence: it.reason for it in show.players[0].show.beats}
-    assert reasons["n2 votes twice in term 1: for n1 and for n3."] == "A restart erased the first vote."
+    assert (reasons["n2 votes twice in term 1: for n1 and for n3."] == "A restart erased the first vote.") == (not say)
 
 
 def test_a_hint_does_not_suggest_a_crash_that_has_happened() -> None:

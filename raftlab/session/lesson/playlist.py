@@ -95,6 +95,7 @@ def adapt_beats(play: LessonPlay, show: Show) -> None:
         if is_open_task and beat.kind == "stays" and longer_logs(show.timeline.state(beat.position)):
             beat.reason = ""  # The reason says how to repair the logs, and this can be the task.
         if is_open_task and beat.kind == "broken":  # Unlike other beats, this one has the same cause in every try.
-            beat.reason = next((it.why for it in play.step.beats if it.see == "broken" and it.why), beat.reason)
+            lines = (it for it in play.step.beats if it.see == "broken" and not it.say)  # A try doesn't show `say`.
+            beat.reason = next((it.why for it in lines if it.why), beat.reason)
     if play.lesson.has_simple_commits:
         show.simplify_commits()
