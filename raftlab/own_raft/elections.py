@@ -51,7 +51,7 @@ _BASICS: Final = (
 def why_no_leader(run: Elections) -> Paragraph:
     """Return the first advice that fits a run without any leader."""
     checks = _no_election, refused_votes, _equal_timeouts_or_basics, _fast_elections, uncounted_votes, _missing_votes
-    return Paragraph.of(next(filter(None, (check(run) for check in checks)), None) or _checklist(run))
+    return next(filter(None, (check(run) for check in checks)), None) or _checklist(run)
 
 
 def failing_elections(facts: Facts) -> Paragraph | None:
@@ -70,11 +70,10 @@ def unexplained_elections(facts: Facts) -> Paragraph | None:
     return _after_last_win(facts, _fast_elections(facts) or _missing_votes(facts) or _checklist(facts))
 
 
-def _after_last_win(facts: Facts, advice: str | Paragraph | None) -> Paragraph | None:
+def _after_last_win(facts: Facts, advice: Paragraph | None) -> Paragraph | None:
     """Return the advice only if a majority has left the last leader's term. Otherwise this leader can still work."""
     if not advice or len({it.node for it in _later_terms(facts)}) < _votes_needed(facts):
         return None
-    advice = Paragraph.of(advice)
     fact = tr("After term {term}, no election in this recording has a winner.", term=facts.win.term)
     return Paragraph(sentences(fact, advice.text), advice.items)
 
@@ -83,33 +82,34 @@ def _later_terms(facts: Facts) -> list[e.TermAdvanced]:
     return [it for it in facts.events if type(it) is e.TermAdvanced and it.term >= facts.next_term]
 
 
-def _no_election(run: Elections) -> str:
+def _no_election(run: Elections) -> Paragraph | None:
     if any(type(it) in (e.BecameCandidate, e.BecamePreCandidate) for it in run.events):
-        return ""
-    return sentences(tr("raftlab sees no node that starts an election."), NO_ELECTION_ADVICE)
+        return None
+    return Paragraph(sentences(tr("raftlab sees no node that starts an election."), NO_ELECTION_ADVICE))
 
 
 def _equal_timeouts_or_basics(run: Elections) -> Paragraph | None:
     if not (advice := _equal_timeouts(run, run.starts)):
         return None
-    return Paragraph(sentences(advice, tr("If your timeouts are already random, check these things:")), _BASICS)
+    return Paragraph(sentences(advice.text, tr("If your timeouts are already random, check these things:")), _BASICS)
 
 
 def _checklist(run: Elections) -> Paragraph:
-    text = sentences(stuck_candidates(run), tr("If your test needs a leader, check these things:"))
+    stuck = stuck_candidates(run) or Paragraph()
+    text = sentences(stuck.text, tr("If your test needs a leader, check these things:"))
     return Paragraph(text, (_RANDOM_TIMEOUT, *_BASICS))
 
 
-def _fast_elections(run: Elections) -> str:
+def _fast_elections(run: Elections) -> Paragraph | None:
     """Return advice if the node with the most elections starts them much faster than usual timeouts allow."""
     starts = list(_starts_that_can_win(run))
     if not (run.has_clock and starts):
-        return ""
+        return None
     ((node, count),) = Counter(it.node for it in starts).most_common(1)
     times = [it.at_us for it in starts if it.node == node]
     span_us = times[-1] - times[0]
     if count < _MANY_STARTS or not 0 < span_us < count * _SHORTEST_TIMEOUT_US:
-        return ""
+        return None
     advice = tr(
         "{node} starts {count:,} elections in only {ms:,} ms. Check that a node resets its election timer "
         "when it starts an election. Also check that the election timeout is much longer than the time for "
@@ -120,7 +120,7 @@ def _fast_elections(run: Elections) -> str:
     )
     # A test that skips time has fast elections, too. So the votes still matter if most terms have a majority.
     counting = tr("If your timers are correct, check how a candidate counts its votes.")
-    return sentences(advice, counting if 2 * _majorities(run) > len({it.term for it in starts}) else "")
+    return Paragraph(sentences(advice, counting if 2 * _majorities(run) > len({it.term for it in starts}) else ""))
 
 
 def _missing_votes(run: Elections) -> Paragraph | None:
@@ -156,25 +156,27 @@ def _starts_that_can_win(run: Elections) -> Iterator[e.BecameCandidate]:
             yield event
 
 
-def many_winners(facts: Facts) -> str:
+def many_winners(facts: Facts) -> Paragraph | None:
     """Return advice if restarts can't explain the number of winners. Partitions can, so a correct run gets it, too."""
     if len(facts.wins) - sum(type(it) is e.NodeRestarted for it in facts.events) < _MANY_WINS:
-        return ""
-    return tr(
+        return None
+    text = tr(
         "If the leader changes again and again without a crash or a partition, check your timers. "
         "A leader must send AppendEntries even when it has no new entries."
     )
+    return Paragraph(text)
 
 
-def many_winners_without_commit(facts: Facts) -> str:
+def many_winners_without_commit(facts: Facts) -> Paragraph | None:
     """Return advice if a run has many winners and some entries, but no commit at all."""
     if facts.commits or not any(map(appended_by, facts.events)) or not (advice := many_winners(facts)):
-        return ""
-    return sentences(
+        return None
+    text = sentences(
         tr("Many elections have a winner, but raftlab sees no leader that commits an entry."),
-        advice,
+        advice.text,
         tr("If your timers are correct, check the code that sends entries, and the code that commits them."),
     )
+    return Paragraph(text)
 
 
 def refused_votes(run: Elections) -> Paragraph | None:
@@ -274,59 +276,62 @@ def uncounted_votes(run: Elections) -> Paragraph | None:
     return Paragraph(text, (says_yes, same_term, _OWN_VOTE, formula))
 
 
-def stuck_candidates(run: Elections) -> str:
+def stuck_candidates(run: Elections) -> Paragraph | None:
     """Return advice if a majority end as candidates in a term without a winner, and no candidate ever tries again."""
     roles: dict[str, e.Event] = {}
     for event in run.events:
         if isinstance(event, _ROLE_CHANGES):
             starts_election = isinstance(event, (e.BecamePreCandidate, e.BecameCandidate))
             if starts_election and type(roles.get(str(event.node))) is e.BecameCandidate:
-                return ""
+                return None
             roles[str(event.node)] = event
     term = max((it.term for it in run.events if type(it) is e.TermAdvanced), default=0)
     stuck = sorted(node for node, it in roles.items() if type(it) is e.BecameCandidate and it.term == term)
     if len(stuck) < _votes_needed(run) or any(type(it) is e.BecameLeader and it.term == term for it in run.events):
-        return ""
-    return tr(
+        return None
+    text = tr(
         "At the end, {nodes} are candidates in term {term}. In the whole run, raftlab sees no candidate that tries "
         "again in a new term. Check that a candidate starts an election in a new term when its timer runs out. "
         "But perhaps the test has ended too early.",
         nodes=listed(stuck),
         term=term,
     )
+    return Paragraph(text)
 
 
-def silent_nodes(facts: Facts) -> str:
+def silent_nodes(facts: Facts) -> Paragraph | None:
     """Return advice if a running node does nothing during many terms without a winner."""
     later = dropwhile(lambda it: type(it) is not e.TermAdvanced or it.term <= facts.next_term, facts.events)
     if not (silent := facts.left_behind.difference(it.node for it in later)):
-        return ""
-    return tr(
+        return None
+    text = tr(
         "During the last terms, raftlab sees no change in the state of {nodes}. "
         "If your test doesn't cut off or crash any node, look for a deadlock in {nodes}.",
         nodes=listed(sorted(silent)),
     )
+    return Paragraph(text)
 
 
-def equal_timeouts_at_start(facts: Facts) -> str:
+def equal_timeouts_at_start(facts: Facts) -> Paragraph | None:
     """Return advice about equal timeouts before the first win."""
     return _equal_timeouts(facts, (it for it in facts.starts if it.term < facts.wins[0].term))
 
 
-def equal_timeouts_at_end(facts: Facts) -> str:
+def equal_timeouts_at_end(facts: Facts) -> Paragraph | None:
     """Return advice about equal timeouts after the last win."""
     return _equal_timeouts(facts, (it for it in facts.starts if it.term >= facts.next_term))
 
 
-def _equal_timeouts(run: Elections, starts: Iterable[e.BecameCandidate]) -> str:
-    """Return advice if candidates start almost together in many terms in a row. Otherwise return ""."""
+def _equal_timeouts(run: Elections, starts: Iterable[e.BecameCandidate]) -> Paragraph | None:
+    """Return advice if candidates start almost together in many terms in a row."""
     if not run.has_clock or (count := _close_elections(starts, _votes_needed(run))) < _IN_A_ROW:
-        return ""
-    return tr(
+        return None
+    text = tr(
         "In {count} terms in a row, a majority of the nodes become candidates at almost the same time. Check that "
         "each node chooses a new random timeout for each election, from a wide range.",
         count=count,
     )
+    return Paragraph(text)
 
 
 def _close_elections(starts: Iterable[e.BecameCandidate], count: int) -> int:

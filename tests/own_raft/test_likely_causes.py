@@ -224,7 +224,9 @@ def test_votes_without_a_win_get_numbers_and_all_likely_causes(path):
 
     text = " ".join(notes_of(check(path)))
 
-    assert "a candidate gets at least 3 votes, including its own vote. If 3 votes are a majority in your cluster" in text
+    assert (
+        "a candidate gets at least 3 votes, including its own vote. If 3 votes are a majority in your cluster" in text
+    )
     assert "If your cluster has exactly 5 voters, a candidate needs 3 votes." in text
     assert text.count("\n• ") == 4
     assert all(it in text for it in ("must say yes", "must not become a follower", "formula for a majority"))
