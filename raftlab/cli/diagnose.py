@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import click
+from msgspec.structs import replace
 
 from raftlab.cli.errors import with_verdict
 from raftlab.cli.help import examples
@@ -17,7 +18,6 @@ from raftlab.core.errors import SeveralClustersError, TraceError
 from raftlab.core.widths import wrap
 from raftlab.language import listed, sentences, shown, tr
 lazy from raftlab.diagnose import Finding, as_markdown, as_text, diagnose, diagnose_clusters
-lazy from raftlab.diagnose.own_raft import diagnose_recording
 lazy from raftlab.diagnose.playbook import Action
 lazy from raftlab.diagnose.rendering import with_short_rebuild
 lazy from raftlab.importers.imported import skipped_lines
@@ -61,10 +61,7 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
     try:
         opened = open_to_read(traces, kind, form)
         _mention_unread(opened)
-        if opened.timeline.header.is_own_raft:
-            found = diagnose_recording(opened.timeline, traces[0], _used_lines(opened))
-        else:
-            found = diagnose(opened.timeline, traces[0], opened.broken)
+        found = diagnose(opened.timeline, traces[0], opened.broken)
     except SeveralClustersError as error:
         try:
             clusters = {name: open_to_read(files, kind, form) for name, files in error.clusters.items()}
@@ -72,6 +69,9 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
             raise error from None
         opened = next(iter(clusters.values()))
         found = diagnose_clusters({name: it.timeline for name, it in clusters.items()})
+    header = opened.timeline.header
+    if header.is_own_raft and not found.findings and (used := _used_lines(opened)):
+        found = replace(found, headline=f"{found.headline}\n\n{used}")
     if form == "text" and not all_steps:
         found = with_short_rebuild(found)
     if form == "json":
@@ -80,15 +80,17 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
     else:
         width = min(120, max(60, shutil.get_terminal_size((120, 24)).columns))
         text = as_markdown(found) if form == "markdown" else as_text(found, width)
-        is_own_raft = form == "text" and opened.timeline.header.is_own_raft
-        say(*(_for_own_raft(text, width) if is_own_raft and not found.is_broken else text.split("\n")))
+        if form == "text" and header.is_own_raft and not found.is_broken:
+            say(*_for_own_raft(text, width, names_check=bool(header.doubt) and not found.findings))
+        else:
+            say(*text.split("\n"))
     if found.is_broken:
         sys.exit(1)
 
 
-def _for_own_raft(text: str, width: int) -> Iterator[str]:
+def _for_own_raft(text: str, width: int, *, names_check: bool) -> Iterator[str]:
     """Yield the wrapped lines of an answer without a broken rule. Only `raftlab check` knows the test's result."""
-    if "`raftlab check`" not in text:  # not translated
+    if not names_check:
         more = tr("If raftlab has run your test, run `raftlab check` on the recording to see the test's result, too.")
         text = f"{text.rstrip()}\n\n{more}"
     for line in text.split("\n"):

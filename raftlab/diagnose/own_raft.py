@@ -21,14 +21,11 @@ from raftlab.trace import Timeline
 from raftlab.view.describe import describe
 
 
-def diagnose_recording(timeline: Timeline, name: str, last_words: str = "") -> Diagnosis:
-    """Report the first broken rule. If no rule is broken, report the hints that name a line.
-
-    An answer without a finding ends with `last_words`.
-    """
+def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
+    """Report the first broken rule. If no rule is broken, report the hints that name a line."""
 
     def only_text(*paragraphs: str, healthy: bool | None = None, hint: str = "") -> Diagnosis:
-        return Diagnosis(healthy, "\n\n".join(filter(None, (*paragraphs, last_words))), hint=hint)
+        return Diagnosis(healthy, "\n\n".join(filter(None, paragraphs)), hint=hint)
 
     if broken := _broken_rule(timeline, name):
         return _report(broken)
