@@ -165,8 +165,9 @@ def _layout(show: Show, colours: _Colours, size: _Size) -> dict[str, Any]:
     """Return all pictures for one size of the page."""
     shapes, dark, light = _Shapes(colours), Drawing(DARK, size.places), Drawing(LIGHT, size.places)
 
-    def picture(shown: Picture, later: Picture) -> list[int]:
-        return shapes.indices_of(dark.painting(shown, later).shapes(), light.painting(shown, later).shapes())
+    def picture(scene: Scene, shown: Picture, later: Picture) -> list[int]:
+        paintings = (it.painting(shown, later, has_slow_message=scene.has_slow_message) for it in (dark, light))
+        return shapes.indices_of(*(it.shapes() for it in paintings))
 
     def message_at(scene: Scene, flying: Flying) -> list[int]:
         alone = replace(scene, flying=(flying,), arrived=())
@@ -189,7 +190,9 @@ def _layout(show: Show, colours: _Colours, size: _Size) -> dict[str, Any]:
                 flights.append({"way": points, "after": flight.after_ms, "colour": colour, "shapes": message})
         # The page blends picture 0 into 1 (from the last beat to this one), and later 2 into 3 (the beat itself).
         pairs = ((before, act.start), (act.start, act.start), (act.start, act.end), (act.end, act.end))
-        beats.append({"pictures": [picture(*pair) for pair in pairs], "flights": flights, "staying": staying})
+        beats.append(
+            {"pictures": [picture(last_scene, *pair) for pair in pairs], "flights": flights, "staying": staying}
+        )
     return {"width": size.width, "top": size.top, "height": size.height, "shapes": shapes.all, "beats": beats}
 
 

@@ -67,6 +67,10 @@ class Scene(Struct, frozen=True):
         return f"{(self.at_us - self.took_us) / 1e6:.3f}", f"{self.at_us / 1e6:.3f}"
 
     @property
+    def has_slow_message(self) -> bool:
+        return any(it.flight.is_slow for it in self.flying)
+
+    @property
     def nearer(self) -> Picture:
         """Return `before` in the first half of the change, and `after` in the second half."""
         return self.after if self.change >= 0.5 else self.before

@@ -222,3 +222,13 @@ def test_a_slow_entry_stays_in_the_picture_until_it_arrives_and_covers_no_label(
     frame = Drawing(DARK).nodes(scenes[1])
     labels = [box(it)[0] for it in frame.still if isinstance(it, Text) and it.text == "new voter"]
     assert max(it.x + it.width for it in frame.moving if isinstance(it, Box)) < min(labels)
+
+
+def test_a_slow_message_on_a_phone_does_not_change_later_pictures() -> None:
+    story, drawing = show("joint-consensus"), Drawing(DARK, narrow)
+    scene = story.scene(4, story.result_ms(4))
+    with_labels = drawing.painting(scene.after).shapes()
+
+    assert drawing.nodes(scene).still != with_labels
+    assert drawing.painting(scene.after).shapes() == with_labels
+    assert drawing.nodes(replace(scene, flying=())).still == with_labels

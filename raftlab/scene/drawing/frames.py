@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -48,8 +49,7 @@ class Drawing:
         self.theme = theme
         self._places = places
         self._options_top = 0.0  # The options below the picture begin at this y. Without such options, it is 0.
-        self._hides_groups = False  # If true, a slow message needs the room of the labels at the left of the nodes.
-        self._kept: list[tuple[Picture, Picture, list[Shape]]] = []
+        self._kept: list[tuple[Picture, Picture, bool, list[Shape]]] = []
 
     def frame(self, scene: Scene) -> Frame:
         """Return the shapes of a scene. Its question also decides the layout that `painting` uses from now on."""
@@ -72,14 +72,12 @@ class Drawing:
     def nodes(self, scene: Scene) -> Frame:
         """Return the shapes of the cluster and its messages, without the sentence, the question and the clock."""
         places = self._places(len(scene.after.columns))
-        hides_groups = places.is_narrow and any(it.flight.is_slow for it in scene.flying)
-        if hides_groups != self._hides_groups:
-            self._hides_groups, self._kept = hides_groups, []
-        after = self._picture(scene.after, scene.after)
+        painting = partial(self.painting, has_slow_message=scene.has_slow_message)
+        after = self._picture(scene.after, scene)
         if scene.change >= 1:
             still = after
         else:
-            before = self._picture(scene.before, scene.after)
+            before = self._picture(scene.before, scene)
             still = before if scene.change <= 0 else between(before, after, scene.change)
         moving = without_covered_copies([(it.flight, *self._flying(it, scene)) for it in scene.flying])
         if moving and all(it.flight.kind == "entry" for it in scene.flying):
@@ -87,12 +85,12 @@ class Drawing:
             if any(it.x < places.follower_x for it in remarks) or (places.is_narrow and scene.after.frames):
                 moving = [it for it in moving if not is_trail(it)]  # A trail would cross these words.
         for flight, opacity in scene.fading:  # If the receiver moves, the message must not jump after it.
-            shapes = draw_flying(self.painting(scene.before), Flying(flight, 1))[1]
+            shapes = draw_flying(painting(scene.before), Flying(flight, 1))[1]
             if flight.replaces and opacity == 1:  # This entry waits for a while, so it glides with its receiver.
-                shapes = between(shapes, draw_flying(self.painting(scene.after), Flying(flight, 1))[1], scene.change)
+                shapes = between(shapes, draw_flying(painting(scene.after), Flying(flight, 1))[1], scene.change)
             moving += (faded(it, opacity) for it in shapes)
         for flight in scene.arrived:
-            moving += draw_arrived(self.painting(scene.nearer), flight)
+            moving += draw_arrived(painting(scene.nearer), flight)
         moving.sort(key=is_trail, reverse=True)  # Trails go first, so that they cross no label.
         return Frame(still, moving)
 
@@ -101,9 +99,10 @@ class Drawing:
         # An answer starts where its request lies. So the request is hidden until the answer has left this place.
         answers = (it for it in scene.flying if it.flight.is_paired and it.flight.after_ms > flying.flight.after_ms)
         opacity = min((ease(4 * (it.progress - 0.5)) for it in answers if flying.flight.is_paired), default=1)
-        box, shapes = draw_flying(self.painting(scene.nearer), flying)
+        painting = partial(self.painting, has_slow_message=scene.has_slow_message)
+        box, shapes = draw_flying(painting(scene.nearer), flying)
         if flying.flight.stays and 0 < scene.change < 1:
-            before, after = (draw_flying(self.painting(it), flying)[1] for it in (scene.before, scene.after))
+            before, after = (draw_flying(painting(it), flying)[1] for it in (scene.before, scene.after))
             shapes = between(before, after, scene.change)
             old, new = scene.before.row(flying.flight.target), scene.after.row(flying.flight.target)
             if old and new and old.role != new.role == "follower":
@@ -111,12 +110,12 @@ class Drawing:
                 opacity *= max(0.0, 1 - 8 * min(scene.change, 1 - scene.change))
         return box, [it if is_trail(it) else faded(it, opacity) for it in shapes]
 
-    def painting(self, picture: Picture, later: Picture | None = None) -> Painting:
+    def painting(self, picture: Picture, later: Picture | None = None, *, has_slow_message: bool = False) -> Painting:
         """Return the `Painting` that lays out and draws a picture. `later` is the picture that comes next."""
         places = self._places(len(picture.columns))
         if self._options_top:  # The options are below the picture, so they need no room at the left.
             places, picture = replace(places, bottom=self._options_top - 90), replace(picture, is_asked=False)
-        if self._hides_groups or (places.is_narrow and picture.frames):  # A frame's label needs the same room.
+        if places.is_narrow and (has_slow_message or picture.frames):  # They need the room of the nodes' labels.
             picture = picture.with_each_row(lambda it: replace(it, group=""))
         return Painting(self.theme, picture, later or picture, places)
 
@@ -125,11 +124,11 @@ class Drawing:
         painting = self.painting(picture)
         return painting.row_height, painting.y[name]
 
-    def _picture(self, picture: Picture, later: Picture) -> list[Shape]:
-        """Return a picture's shapes. Add invisible shapes for the crowns and votes that will appear in `later`."""
-        for one, other, shapes in self._kept:
-            if one is picture and other is later:
+    def _picture(self, picture: Picture, scene: Scene) -> list[Shape]:
+        """Return a picture's shapes. Add invisible shapes for the crowns and votes that will appear in the scene."""
+        for one, later, has_slow_message, shapes in self._kept:
+            if one is picture and later is scene.after and has_slow_message == scene.has_slow_message:
                 return shapes
-        shapes = self.painting(picture, later).shapes()
-        self._kept = [(picture, later, shapes), *self._kept][:_KEPT_PICTURES]
+        shapes = self.painting(picture, scene.after, has_slow_message=scene.has_slow_message).shapes()
+        self._kept = [(picture, scene.after, scene.has_slow_message, shapes), *self._kept][:_KEPT_PICTURES]
         return shapes
