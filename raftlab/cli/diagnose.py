@@ -91,7 +91,9 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
 def _for_own_raft(text: str, width: int, *, names_check: bool) -> Iterator[str]:
     """Yield the wrapped lines of an answer without a broken rule. Only `raftlab check` knows the test's result."""
     if not names_check:
-        more = tr("If raftlab has run your test, run `raftlab check` on the recording to see the test's result, too.")
+        more = tr(
+            "`raftlab check` also reads this recording. It can tell you more, such as the error that ended your test."
+        )
         text = f"{text.rstrip()}\n\n{more}"
     for line in text.split("\n"):
         indent = "  " if line.startswith("- ") else ""

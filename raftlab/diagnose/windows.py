@@ -38,6 +38,8 @@ START_TIME: Final = 6 * SECOND
 JUST_BEFORE: Final = 10 * SECOND
 """A restart, a removal or a broken connection this shortly before some trouble probably belongs to this trouble."""
 
+HUNG_SHUTDOWN: Final = 20 * SECOND
+"""With its default settings, etcd ends within this time. It waits up to 7 s for clients, and 7 s for a new leader."""
 LOCK_WARNING: Final = 11 * SECOND
 """A second etcd process waits 10 s for the locked database file before it logs a warning."""
 

@@ -327,7 +327,7 @@ def _equal_timeouts(run: Elections, starts: Iterable[e.BecameCandidate]) -> Para
     if not run.has_clock or (count := _close_elections(starts, _votes_needed(run))) < _IN_A_ROW:
         return None
     text = tr(
-        "In {count} terms in a row, a majority of the nodes become candidates at almost the same time. Check that "
+        "In {count} terms in a row, most recorded nodes become candidates at almost the same time. Check that "
         "each node chooses a new random timeout for each election, from a wide range.",
         count=count,
     )

@@ -170,8 +170,8 @@ def _last_terms(first: int, last: int) -> str:
 
 def _never_reach(nodes: Sequence[str], term: int) -> str:
     return tr_count(
-        "{nodes} never reaches term {term}. This is normal if your test cuts off this node.",
-        "{nodes} never reach term {term}. This is normal if your test cuts off these nodes.",
+        "{nodes} never reaches term {term}, perhaps because your test cuts off this node.",
+        "{nodes} never reach term {term}, perhaps because your test cuts off these nodes.",
         len(nodes),
         nodes=listed(nodes),
         term=term,

@@ -757,6 +757,20 @@ def test_the_connection_test_ignores_the_url_of_a_failed_first_start(tmp_path: P
     assert "nc -vz 127.97.13.2 2380" in as_text(diagnosed(tmp_path), 900)
 
 
+@pytest.mark.parametrize(
+    ("nodes", "until", "hangs"), [("123", "02:54:31", True), ("3", "02:54:31", True), ("123", "02:54:02", False)]
+)
+def test_the_leaders_own_file_shows_a_hang_after_20_s(nodes: str, until: str, hangs: bool, tmp_path: Path) -> None:
+    for node in nodes:
+        file = OUTAGES.parent / "during-repairs" / "leader-hangs-in-shutdown" / f"n{node}.log.gz"
+        lines = gzip.decompress(file.read_bytes()).decode().splitlines(keepends=True)
+        (tmp_path / file.stem).write_text("".join(it for it in lines if it.partition("-10T")[2] < until))
+
+    text = as_text(diagnosed(tmp_path), 900)
+
+    assert ("its shutdown probably hung" in text, "If n3 is still down" in text) == (hangs, not hangs)
+
+
 def test_an_added_voter_keeps_its_finding_if_no_other_finding_tells_the_lost_majority() -> None:
     files = (OUTAGES.parent / "during-repairs" / "typo-then-crash" / f"{it}.log.gz" for it in ("n1", "n2", "n4"))
 

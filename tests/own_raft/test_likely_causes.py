@@ -352,7 +352,7 @@ def test_the_diagnosis_has_short_lines_and_the_advice_has_its_own_paragraph(path
 
 @pytest.mark.parametrize("changes", [ELECTED, REFUSALS, "a down=true"])
 def test_a_diagnosis_without_a_broken_rule_points_to_check(path, changes):
-    assert said(path, changes, "diagnose").count("run `raftlab check` on the recording") == 1
+    assert said(path, changes, "diagnose").count("`raftlab check` also reads") == 1
 
 
 def test_the_diagnosis_of_a_refused_vote_shows_the_refusal_and_then_the_advice(path):

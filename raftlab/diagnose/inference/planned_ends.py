@@ -9,7 +9,7 @@ from typing import Final
 from raftlab.core.model import is_etcd_id
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import EVER, SECOND
+from raftlab.diagnose.windows import EVER, HUNG_SHUTDOWN, SECOND
 
 _REMOVAL_SPREADS: Final = 2 * SECOND
 """The other nodes can close their connections this long before the first line that shows the removal."""
@@ -67,6 +67,9 @@ def final_shutdown(signs: list[Sign]) -> Sign | None:
         if later.at_us > last_us[earlier.node] + _SHUTDOWN_GAP:
             break
         together.append(earlier)
+    deadlines_us = {it.node: it.at_us + HUNG_SHUTDOWN for it in together}
+    if any(it.name == "refused-lease" and it.at_us > deadlines_us.get(it.node, EVER) for it in signs):
+        return None  # A node hangs in its shutdown, and that is trouble.
     others = last_us.keys() - {it.node for it in together}
     return together[-1] if together and all(last_us[node] < together[-1].at_us for node in others) else None
 

@@ -13,7 +13,17 @@ from msgspec.structs import replace
 
 from raftlab.diagnose.history import ANY_NODE, IP_URL, ClusterHistory
 from raftlab.diagnose.signs import HowEnded, Sign
-from raftlab.diagnose.windows import ELECTION_TIME, EVER, LAST_MOMENT, LOCK_WARNING, MOMENT, REPORT_DELAY, SECOND, SLACK
+from raftlab.diagnose.windows import (
+    ELECTION_TIME,
+    EVER,
+    HUNG_SHUTDOWN,
+    LAST_MOMENT,
+    LOCK_WARNING,
+    MOMENT,
+    REPORT_DELAY,
+    SECOND,
+    SLACK,
+)
 
 _RAFT_WORK: Final = ("election", "voted", "refused-lease", "follows", "leads")
 _SIGNS_OF_A_RUNNING_NODE: Final = ("election", "follows", "leads", "connected", "unreachable", "restarted")
@@ -23,8 +33,6 @@ _NETWORK_FAILS: Final = re.compile("timed out|no such host|tls: |x509: ")
 """Matches the network errors that give the sign "disconnected". Most other network errors give "unreachable"."""
 _LONGEST_SHUTDOWN: Final = 10 * SECOND
 """If a file begins less than this before its process ends, the line about a signal can be missing."""
-_HUNG_SHUTDOWN: Final = 20 * SECOND
-"""With its default settings, etcd ends within this time. It waits up to 7 s for clients, and 7 s for a new leader."""
 _QUICK_SHUTDOWN: Final = SECOND // 2
 """If a node leaves Raft within this time after its signal, it counts as down from the signal on."""
 
@@ -180,18 +188,19 @@ def _down_after_signal(history: ClusterHistory, signal: Sign) -> Sign | None:
 def _hung_leader(history: ClusterHistory, signal: Sign, end_us: int) -> Sign | None:
     """Return a "down" period with the mark "still_logs", if a leader hangs in its shutdown. Otherwise return None.
 
-    Such a leader sends no heartbeats, but it still ignores vote requests. The period begins when a follower misses it.
+    Such a leader sends no heartbeats, but it still ignores vote requests. The period begins at the first request.
     """
     node = signal.node
-    line = history.last("refused-lease", node, signal.at_us + _HUNG_SHUTDOWN, end_us - SLACK)
+    line = history.last("refused-lease", node, signal.at_us + HUNG_SHUTDOWN, end_us - SLACK)
     if not line or history.file_of(line) != history.file_of(signal):
         return None
     role = history.last_with_leader(node, line.at_us)
     if not (role and role.name == "leads") or history.first("leads", ANY_NODE, signal.at_us, line.at_us):
         return None
     # A follower that has already asked for votes before the signal has other trouble.
-    firsts = (history.first("election", it, signal.at_us - ELECTION_TIME, line.at_us) for it in history.files)
-    if not (misses := [it for it in firsts if it and it.at_us > signal.at_us]):
+    requests = history.all("refused-lease", node, signal.at_us - ELECTION_TIME, line.at_us)
+    firsts = {it.peer: it for it in reversed(requests)}.values()
+    if not (misses := [it for it in firsts if it.at_us > signal.at_us]):
         return None
     down = _down(history, node, min(misses, key=lambda it: it.at_us), "signal")
     return replace(down, start_us=signal.at_us, marks={"signal": signal, "still_logs": line})
