@@ -107,7 +107,8 @@ def _gap_words(gap: Gap) -> str:
     metavar="SNAPSHOT",
     help=tr("A new snapshot of the cluster that will get the keys."),
 )
-def print_missing_keys(other: Path, now: Path) -> None:
+@click.option("--undo", is_flag=True, help=tr("Also list the keys that the cluster has deleted or changed since FILE."))
+def print_missing_keys(other: Path, now: Path, undo: bool) -> None:
     """Print etcdctl commands that add missing keys.
 
     FILE is a backup, a node's `member/snap/db`, or a node's data directory. Keep the clients stopped from the snapshot
@@ -118,7 +119,10 @@ def print_missing_keys(other: Path, now: Path) -> None:
     that clients have deleted, so read it first.
     """
     cluster, file = read_keys(database_in(now)), database_in(other)
-    changes = read_changes(file, unknown_changes(cluster, read_keys(file)))
+    theirs = read_keys(file)
+    different = unknown_changes(cluster._replace(history=set()), theirs)
+    wanted = different if undo else unknown_changes(cluster, theirs)
+    changes = read_changes(file, wanted)
     doubts = 0
     for change in changes:
         command = change_command(change.key, change.value)
@@ -128,6 +132,16 @@ def print_missing_keys(other: Path, now: Path) -> None:
         say(*([f"# {it}" for it in (doubt, command) if it] if doubt else [command]))
     added = len(changes) - doubts
     say_note(tr("keys to add: {added}. Keys that need your decision: {comments}", added=added, comments=doubts))
+    if left_out := [f"`{printable(it)}`" for it in different if it not in wanted]:
+        text = tr_count(
+            "raftlab left out {count} key that the cluster has deleted or changed later: {keys}. "
+            "If that was a mistake, add `--undo`",
+            "raftlab left out {count} keys that the cluster has deleted or changed later, including {keys}. "
+            "If that was a mistake, add `--undo`",
+            len(left_out),
+            keys=listed(left_out[:_EXAMPLES]),
+        )
+        say_note(text)
 
 
 def _doubt(change: Change, cluster: Keys) -> str:

@@ -45,7 +45,7 @@ def time_without_leader(known: Evidence, findings: Sequence[Finding]) -> str:
     text = _for_several_gaps(gaps) if len(gaps) > 1 else _for_one_gap(known.history, main, all_periods, gaps[0])
     values = {"count": len(gaps), "length": length, "time": time, "last": last, "end": end}
     has_end = len(gaps) > 1 and gaps[-1].to_us < known.history.end_us and _is_over(all_periods, gaps[-1])
-    ending = tr("The last period ended at about {end}.", end=end) if has_end else ""
+    ending = tr("It ended at about {end}.", end=end) if has_end else ""
     return sentences(fill(text, values), ending, _other_stop(known, main, gaps), _short_runs(known.history, main, gaps))
 
 
@@ -157,11 +157,11 @@ def _for_several_gaps(gaps: list[Period]) -> str:
     if all(it.is_stall for it in gaps):
         return tr(
             "raftlab found {count} periods in which nobody could write. Together they lasted at least {length}. "
-            "The first period began at {time}, and the last one at {last}."
+            "The first period began at {time}. The last one began at {last}."
         )
     return tr(
         "raftlab found {count} periods without a leader. Together they lasted at least {length}. "
-        "The first period began at {time}, and the last one at {last}."
+        "The first period began at {time}. The last one began at {last}."
     )
 
 

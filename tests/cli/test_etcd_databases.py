@@ -138,6 +138,18 @@ def test_the_commands_add_only_keys_that_the_cluster_has_never_had(tmp_path: Pat
     assert "\n# etcdctl del -- v\n" in result.stdout
 
 
+@pytest.mark.parametrize(("options", "commands"), [([], []), (["--undo"], ["etcdctl put -- x 1"])])
+def test_a_deleted_key_is_named_but_returns_only_with_undo(options, commands, tmp_path: Path) -> None:
+    write_database(tmp_path / "old", "2 x=1, 3 y=1, 4 z=1")
+    write_database(tmp_path / "now", "2 x=1, 3 y=1, 4 z=1, 5 x, 6 y=2")
+
+    result = CliRunner().invoke(main, ["etcd", "keys", f"{tmp_path}/old", "--not-in", f"{tmp_path}/now", *options])
+
+    assert re.findall("(?m)^[^#].*", result.stdout) == commands
+    assert ("left out 2 keys" in " ".join(result.stderr.split())) == (not options)
+    assert ("# etcdctl put -- y 1" in result.stdout) == bool(options)
+
+
 WARNINGS = {"another value": "conflict", "never had": "skipped", "once had": "outdated", "the proof": "unsure"}
 
 

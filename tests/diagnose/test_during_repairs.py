@@ -55,7 +55,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "slow-first-start", "cut-off-while-one-is-down", "cut-off-then-killed", "killed-during-starts",
 "one-link-repaired", "damaged-wal-then-port", "accept-fails", "killed-in-turn", "tiny-delay-then-slow-disk",
 "all-quotas-lowered", "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
-"forced-after-lost-disks", "power-cut-damages-two",
+"forced-after-lost-disks", "power-cut-damages-two", "slow-start-with-old-id",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 "cut-off-after-the-step-down" is "cut-off-while-one-is-down", but n2's first election comes one second later.
 "leader-hangs-in-shutdown" and "hung-leader…" are edited: n3 ignores vote requests instead of ending its shutdown.
@@ -88,6 +88,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
     [
         ("leader-hangs-in-shutdown", "first: If n3's process still runs, end it", "n3 is down"),
         ("leader-hangs-in-shutdown", "no leader from 02:53:55", "was stopped with a signal"),
+        ("slow-start-with-old-id", "But it started with its old ID", "Look for n3's old data"),
         ("hung-leader-then-stop", "first: If n3 is still down", "first: Test"),
         ("hung-leader-then-stop", "n3 is down", "If n3's process still runs"),
         ("hung-leader-killed", "while leader n3 hangs", "when leader n3 stops"),

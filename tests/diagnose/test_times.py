@@ -30,7 +30,7 @@ def test_a_leader_that_logs_why_it_steps_down_is_no_mystery() -> None:
 def test_the_time_without_a_leader_is_named_whatever_the_cause_is() -> None:
     remarks = diagnosed(OUTAGES / "slowvotes-35").remarks
 
-    assert re.search(r"3 periods without a leader\. .* began at 07:45:27, and", remarks)
+    assert re.search(r"3 periods without a leader\. .* began at 07:45:27\. The last", remarks)
 
 
 def test_the_remarks_do_not_repeat_the_time_without_a_leader() -> None:

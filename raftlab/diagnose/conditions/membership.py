@@ -156,7 +156,9 @@ def add_promotion(case: Case) -> None:
 
 def find_start_after_removal(case: Case) -> bool:
     """Find a start after which the node learns at once that it was removed."""
-    start = case.history.last("started", case.node, case.last.at_us - _REFUSAL_TIME, case.last.at_us)
+    # A slow disk can delay the refusal. We allow that only if a new ID gives a second proof.
+    longest_us = START_TIME if case.kind == "old-id" else _REFUSAL_TIME
+    start = case.history.last("started", case.node, case.last.at_us - longest_us, case.last.at_us)
     if not start:
         return False
     case.marks |= {"shut_out": case.last, "start": start}
@@ -166,12 +168,13 @@ def find_start_after_removal(case: Case) -> bool:
 
 
 def find_new_id(case: Case) -> bool:
-    """Find a node that expects a new ID at the address of the removed node. So somebody has added the node again."""
+    """Find a new ID with the address of the removed node. So somebody has added the node again."""
     history = case.history
     asked = history.first("wrong-id", case.node, case.start_us - START_TIME, case.end_us + SLACK)
-    if not asked or (asked.peer != case.node and asked.peer in history.files):
+    new_id = asked.peer if asked else _voter_with_the_same_url(case)
+    if not new_id or (new_id != case.node and new_id in history.files):
         return False
-    if any(case.marks["start"].at_us <= it.at_us <= asked.at_us for it in history.all("forced-new-cluster")):
+    if history.first("forced-new-cluster", ANY_NODE, case.marks["start"].at_us, (asked or case.last).at_us):
         return False  # The forced node applies its old entries again, so it asks for an older ID.
     case.mark("new_id_expected", asked)
     case.mark("empty", history.last("wiped", case.node, case.start_us - START_TIME, case.end_us))
@@ -179,10 +182,18 @@ def find_new_id(case: Case) -> bool:
     start = history.first("started", case.node, case.end_us)
     back = history.first("follows", case.node, start.at_us) if start else None
     case.mark("back", back)
-    case.nodes = sorted({case.node, asked.peer})
-    case.start_us = min(case.start_us, case.marks.get("empty", asked).at_us)
+    case.nodes = sorted({case.node, new_id})
+    case.start_us = min(case.start_us, case.marks.get("empty", asked or case.first).at_us)
     case.end_us = back.at_us if back else history.end_us
     return True
+
+
+def _voter_with_the_same_url(case: Case) -> str:
+    """Return a voter that somebody has added with the node's peer URL before the node's start. Otherwise return ""."""
+    history, urls = case.history, case.history.peer_urls
+    lists = [it for it in history.all("voters", end_us=case.marks["start"].at_us) if it.node != case.node]
+    voters = lists[-1].voters if lists and case.node in urls else []
+    return next((it for it in voters if it != case.node and urls.get(it) == urls[case.node]), "")
 
 
 def find_removed_majority(case: Case) -> bool:

@@ -824,7 +824,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
   learner-missing:
     - text: "Start {node} with the settings that `etcdctl member add` printed. Or remove {node} from the cluster."
   restore-mistake:
-    - text: "If the other nodes are a healthy majority, keep their cluster. Stop {node}, remove it from their cluster, and add it again."
+    - text: "If the other nodes are a healthy majority and have the data that you want, keep their cluster. Stop {node}, remove it from their cluster, and add it again."
       wipes: true
       purpose: add-node
       skips_through: new-cluster
@@ -835,7 +835,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
         etcdctl member add {name} --peer-urls={peer_url}
       reason: *start-again
     - <<: *stop-all
-      text: "If the whole cluster is lost, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+      text: "If the whole cluster is lost, or if you want to go back to the snapshot's data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       is_fallback: true
     - *restore
   own-cluster:
