@@ -36,9 +36,12 @@ class Answers:
     def _choose(self, number: int) -> None:
         self._controls.digit(number)
 
-    def _option(self, number: int, label: str, note: str = "", look: str = "", *, is_chosen: bool) -> Element:
+    def _option(
+        self, number: int, label: str, note: str = "", look: str = "", *, is_chosen: bool, has_badge: bool = True
+    ) -> Element:
+        badge = has_badge and tag("b", str(number))
         return tag(
-            f"button.option{look}", tag("b", str(number)), " ", tag("span", inline(label)), " ", tag("small", note),
+            f"button.option{look}", badge, " ", tag("span", inline(label)), " ", tag("small", note),
             on_click=partial(self._choose, number), data_keys=str(number), disabled=not self._controls.asks,
             aria_pressed="true" if is_chosen else "false",
         )  # fmt: skip
@@ -51,7 +54,7 @@ class Order(Answers):
         left = dict(enumerate(self._labels, 1))
         if order := self._order():
             yield tag("p.muted", tr("Your order:"))
-            yield [self._option(int(it), left.pop(int(it)), is_chosen=True) for it in order]
+            yield [self._chosen(int(it), left.pop(int(it))) for it in order]
         if left:
             yield tag("p.muted", tr("What comes next?") if order else tr("What comes first?"))
             yield [self._option(number, label, is_chosen=False) for number, label in left.items()]
@@ -62,6 +65,10 @@ class Order(Answers):
         else:
             self._controls.mark(-1)
             self._controls.message = tr("Choose all {count} sentences in the right order.", count=len(self._labels))
+
+    def _chosen(self, number: int, label: str) -> Element:
+        """Return a sentence with its number at the end. In front, the number would look like a place in the order."""
+        return self._option(number, label, tr("sentence {number}", number=number), is_chosen=True, has_badge=False)
 
     def _order(self) -> str:
         return self._controls.play.chosen or self._controls.typed

@@ -245,3 +245,13 @@ def test_if_the_menu_hides_the_solution_its_command_is_only_an_example():
 
     labels = [it.label.strip() for it in learner.usable() if it.label.startswith("Send ")]
     assert labels == ["Send add x 1 only an example", "Send if x==1 then x=2"]
+
+
+def test_a_sentence_in_the_learners_order_has_no_number_that_looks_like_its_place():
+    learner = at("etcd-from-zero", "replace")
+
+    learner.press("4", "2")
+
+    options = (it for it in learner.view.walk() if it.attributes.get("class") == "option")
+    assert [it.text.split()[0] for it in options] == ["Run", "Run", "1", "3"]
+    assert "sentence 4" in learner.view.text  # Some explanations name a sentence by its number.
