@@ -861,3 +861,9 @@ def test_on_a_low_phone_the_first_pictures_of_the_course_are_above_the_buttons(v
     picture, buttons = (page.locator(it).bounding_box() for it in (".room .picture", ".steering"))
 
     assert picture["y"] + picture["height"] <= buttons["y"]
+
+
+def test_a_low_phone_explains_the_picture_of_the_home_page_without_scrolling(visit):
+    page = visit("", 390, 664, reduced_motion="reduce")
+
+    assert is_between(page, ".home-words :text-is('committed')", 0, 664)
