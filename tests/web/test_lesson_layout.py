@@ -255,3 +255,9 @@ def test_a_sentence_in_the_learners_order_has_no_number_that_looks_like_its_plac
     options = (it for it in learner.view.walk() if it.attributes.get("class") == "option")
     assert [it.text.split()[0] for it in options] == ["Run", "Run", "1", "3"]
     assert "sentence 4" in learner.view.text  # Some explanations name a sentence by its number.
+
+
+def test_a_removed_node_has_its_label_although_its_log_is_as_long_as_the_leaders():
+    rows = at("single-server-changes", "overlooked").host.page._show.labelled_scene(0).after.rows
+
+    assert {it.name: it.group for it in rows if it.group} == {"n1": "removed, unaware"}

@@ -46,11 +46,12 @@ def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 
 def _is_removed_by(node: Node, owner: Node) -> bool:
-    """Return whether the owner's committed list lacks a node: the owner, or a voter whose log ends before this list."""
+    """Return whether the owner's committed list lacks a node: the owner, or a voter whose log is behind this list."""
     committed, index = owner.config, owner.config_index
     if index > owner.commit_index:  # The next change has begun.
         committed, index = config_at(owner, owner.commit_index)
-    is_uninformed_voter = node.name in voters_of(node.config) and node.log.last_index < index
+    is_behind = node.log.last_index < index or node.log.last_term < (owner.log.term_at(index) or 0)
+    is_uninformed_voter = node.name in voters_of(node.config) and is_behind
     # A new node copies older lists that lack it, too.
     was_voter = index > 0 and node is owner and node.name in voters_of(config_at(node, index - 1)[0])
     is_listed = any(node.name in (*voters_of(it), *it.learners) for it in (committed, owner.config))
