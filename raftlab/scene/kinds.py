@@ -44,7 +44,7 @@ KINDS: Final = {
     "elect.no": Kind(elections.show_refuse_vote, 6, needs="elect.start"),  # Nodes refuse to vote for it.
     "elect.win": Kind(elections.show_result, 9, setup_weight=8),
     "elect.lost": Kind(elections.show_result, 6),
-    "elect.again": Kind(elections.show_ask_votes, 7, sends=True),  # A loser starts more elections.
+    "elect.again": Kind(elections.show_ask_again, 7, sends=True),  # A loser starts more elections.
     "elect.two": Kind(elections.show_rivals, 8, sends=True),  # Two or more candidates ask in the same term.
     "elect.pair": Kind(elections.show_rival_votes, 7, needs="elect.two"),  # They get their votes.
     "elect.split": Kind(elections.show_split, 9, needs="elect.two"),  # None of them has a majority.

@@ -2,7 +2,7 @@
 
 import pytest
 
-from raftlab.core.commands import Heal, Propose, Restart
+from raftlab.core.commands import Heal, Partition, Propose, Restart
 from raftlab.scene.measure import width_of
 from raftlab.scene.sheet import Box, Sheet
 from raftlab.web.sheet import table
@@ -261,3 +261,14 @@ def test_a_removed_node_has_its_label_although_its_log_is_as_long_as_the_leaders
     rows = at("single-server-changes", "overlooked").host.page._show.labelled_scene(0).after.rows
 
     assert {it.name: it.group for it in rows if it.group} == {"n1": "removed, unaware"}
+
+
+def test_a_repeated_election_ends_with_the_votes_that_the_candidate_gets():
+    learner = at("elections", "two-leaders")
+    learner.give(Partition((("n4", "n5"), ("n1", "n2", "n3"))), None)
+
+    learner.pass_time(lambda: False)
+    learner.see_all()
+
+    assert "n4 asks for votes again" in learner.view.text
+    assert [it.counted for it in learner.host.page._show.labelled_scene(0).after.bars] == [("n4", "n5")]

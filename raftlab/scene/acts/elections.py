@@ -24,7 +24,14 @@ if TYPE_CHECKING:
     from raftlab.scene.acts.director import Director
     from raftlab.scene.picture import Picture
     from raftlab.scene.story.beat import Beat
-    from raftlab.scene.story.beat_families import Answers, ElectionResult, Exchange, SplitVote, StepDown
+    from raftlab.scene.story.beat_families import (
+        Answers,
+        ElectionResult,
+        Exchange,
+        RepeatedElection,
+        SplitVote,
+        StepDown,
+    )
 
 
 def show_ask_votes(director: Director, beat: Beat) -> Act:
@@ -46,6 +53,16 @@ def show_ask_votes(director: Director, beat: Beat) -> Act:
     end = start if is_pre else _in_term(start, heard, term)
     flights = tuple(Flight("ask", node, name, PRE_ASK if is_pre else ASK, term) for name in others)
     return Act(start, _asked(end, flights), flights)
+
+
+def show_ask_again(director: Director, beat: RepeatedElection) -> Act:
+    """Show how a loser asks for votes again. If some nodes vote for it, end with these votes."""
+    act, node = show_ask_votes(director, beat), beat.node
+    asked = [it.target for it in act.flights]
+    if not (yes := [name for name in beat.voters if name in asked]):
+        return act
+    end = asking(act.end, director.state(act.end.position), node, (node, *yes), is_pre=False)
+    return Act(act.start, end, (*act.flights, *answer_flights(yes, node, beat.term, after_ms=ROUND_TRIP_MS)))
 
 
 def show_failed_pre_vote(director: Director, beat: Answers) -> Act:

@@ -34,6 +34,7 @@ class RepeatedElection(ElectionBeat, kw_only=True):
     """A node starts an election again, after it has lost one: "elect.again"."""
 
     election_positions: Sequence[int]  # The node starts all its elections at these positions.
+    voters: Sequence[str] = ()  # These nodes vote for it in its last election. No other beat shows them.
 
 
 class Answers(ElectionBeat, kw_only=True):

@@ -105,12 +105,13 @@ class ElectionBeats:
     def _add_repetition(self, election: Election) -> None:
         """Add the beat "asks again". If the node's last beat is such a beat, move it to this election instead."""
         name, beat = election.node, self._last_tries[election.node]
-        if not beat.is_about("elect.again"):
-            again = RepeatedElection(
+        if not isinstance(beat, RepeatedElection):
+            beat = RepeatedElection(
                 "elect.again", election.position, election.at_us, election_positions=self._starts[name]
             )
-            beat = self._last_tries[name] = election.note(self.walk, again)
+            self._last_tries[name] = election.note(self.walk, beat)
         beat.position, beat.at_us, beat.term = election.position, election.at_us, election.term
+        beat.voters = election.yes
         beat.draft = Draft(
             tr("{node} asks for votes again.", node=name),
             tr("Each election needs a higher term. {node} is in term {term} now.", node=name, term=election.term),
