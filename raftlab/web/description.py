@@ -84,7 +84,7 @@ def missing_labels(shown: Picture, drawn: Collection[str]) -> Iterator[str]:
     for indices, names in deleted.items():
         entries = listed(indices) if len(indices) < 3 else f"{indices[0]}–{indices[-1]}"
         yield tr_count(
-            "{nodes} deleted entry {indices}.", "{nodes} deleted entries {indices}.", len(indices),
+            "{nodes} deleted the old entry {indices}.", "{nodes} deleted the old entries {indices}.", len(indices),
             nodes=listed(names), indices=entries,
         )  # fmt: skip
     running = {it.name for it in shown.rows if it.status != "crashed"}

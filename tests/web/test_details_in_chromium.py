@@ -76,7 +76,7 @@ def test_on_a_touch_screen_the_marks_of_the_steps_open_a_list(visit):
 
     steps.focus()
     steps.select_option(label="Step 20")
-    page.get_by_text("s2 and s3 deleted entry 2.").wait_for()
+    page.get_by_text("s2 and s3 deleted the old entry 2.").wait_for()
     page.locator("#next").tap()
     page.wait_for_url("**step=21")
     assert steps.input_value() == "20"

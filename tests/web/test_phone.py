@@ -17,8 +17,8 @@ def labels(reader):
         ("figure-8?step=19", "term 3 (s5) > term 2 (s2 and s3)"),
         ("figure-8-safe?step=7", "term 3 (s5) < term 4 (s2 and s3)"),
         ("figure-8-safe?step=7", "s2 and s3: “no: my log is newer”"),
-        ("figure-8?step=20", "s2 and s3 deleted entry 2."),
-        ("figure-7?step=14", "f deleted entries 4–11."),
+        ("figure-8?step=20", "s2 and s3 deleted the old entry 2."),
+        ("figure-7?step=14", "f deleted the old entries 4–11."),
         ("exactly-once?step=9", "Alice (at n2): waits"),
         ("joint-consensus?step=5", "n4, n5 and n6: “new voter”"),  # A slow message would cover these labels.
         ("joint-consensus?step=8", "n4, n5 and n6: “new voter”"),
