@@ -143,7 +143,8 @@ def test_only_these_sentences_of_the_lessons_are_left_out() -> None:
         'First press "Cut the network" (`/`).',
         'You can watch the run again: press "Back" (`b`), and then "Watch again" (`t`).',
         'On a small screen, "term 1" becomes `t1`.',
-        'On a small screen, "term 1" becomes `t1` or `1`.',
+        'On a small screen, "term 1" can become `t1` or `1`.',
+        'Press "Start" (`r`), use "Edit" (`e`) or "Line on/off" (`#`), and repeat.',
         "On a small screen, the box of entry 2 says `joint`.",
         'On a small screen, its label is `(n4)`: the brackets mean "no vote".',
     }
