@@ -863,6 +863,17 @@ def test_on_a_low_phone_the_first_pictures_of_the_course_are_above_the_buttons(v
     assert picture["y"] + picture["height"] <= buttons["y"]
 
 
+@pytest.mark.parametrize(
+    ("lesson", "step", "part", "button"),
+    [("why-logs", "two-people", "#goal", ".more"), ("elections", "first-leader", ".room .picture", ".steering")],
+)
+def test_on_a_low_phone_no_button_covers_a_part_of_a_first_question_or_picture(visit, lesson, step, part, button):
+    progress = write_records({lesson: LessonRecord(at=step)}).decode()
+    page = visit(f"#/learn/{lesson}", 390, 664, "reduce", {f"raftlab progress {lesson}": progress}, has_touch=True)
+
+    assert is_between(page, part, 0, page.locator(button).bounding_box()["y"])
+
+
 def test_a_low_phone_explains_the_picture_of_the_home_page_without_scrolling(visit):
     page = visit("", 390, 664, reduced_motion="reduce")
 
