@@ -135,9 +135,9 @@ def print_missing_keys(other: Path, now: Path, undo: bool) -> None:
     if left_out := [f"`{printable(it)}`" for it in different if it not in wanted]:
         text = tr_count(
             "raftlab left out {count} key that the cluster has deleted or changed later: {keys}. "
-            "If that was a mistake, add `--undo`",
+            "If a client did this by mistake, add `--undo`",
             "raftlab left out {count} keys that the cluster has deleted or changed later, including {keys}. "
-            "If that was a mistake, add `--undo`",
+            "If a client did this by mistake, add `--undo`",
             len(left_out),
             keys=listed(left_out[:_EXAMPLES]),
         )

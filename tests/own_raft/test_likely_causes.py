@@ -229,7 +229,7 @@ def test_votes_without_a_win_get_numbers_and_all_likely_causes(path):
     )
     assert "If your cluster has exactly 5 voters, a candidate needs 3 votes." in text
     assert text.count("\n• ") == 4
-    assert all(it in text for it in ("must say yes", "must not become a follower", "formula for a majority"))
+    assert all(it in text for it in ("must say yes", "step down only if", "formula for a majority"))
 
 
 def test_the_debugger_opens_after_all_events_of_the_named_line(path):
@@ -369,4 +369,4 @@ def test_the_diagnosis_of_a_folder_with_several_runs_points_to_check(path):
 
 
 def test_the_first_advice_for_many_elections_says_that_the_code_can_be_correct(path):
-    assert "Do this first: Your code can be correct" in said(path, UNREST, "diagnose")
+    assert "Do this first: Partitions and lost messages can cause" in said(path, UNREST, "diagnose")

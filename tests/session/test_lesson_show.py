@@ -862,7 +862,7 @@ def test_a_stop_before_a_failure_says_that_waiting_will_fail() -> None:
 
     controls.give(Restart("n5"))
     controls.show.finish()
-    assert "it is too late" in controls.remark
+    assert "it will be too late" in controls.remark
 
     controls.show.play_on()
     controls.show.finish()

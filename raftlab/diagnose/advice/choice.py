@@ -108,7 +108,9 @@ def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, 
         too = fill(tr("Do this step for {rest}, too."), values)
         new = {it: replace(it, text=sentences(it.text, too), mentions=it.mentions.union(nodes)) for it in own}
         return tuple(it if it in once else new.get(it, it) for it in first.do_first)
-    note = tr("For each node, change the values in the commands.") if any(it.command for it in own) else ""
+    note = (
+        tr("In the commands, use each node's own values, such as its address.") if any(it.command for it in own) else ""
+    )
     text = tr("The steps above are for {node}. Repeat them for {rest}.")
     if own and own == [first.do_first[-1]] and (len(first.do_first) == 1 or first.do_first[0].mentions >= {*nodes}):
         text = tr("The previous step is for {node}. Repeat it for {rest}.")

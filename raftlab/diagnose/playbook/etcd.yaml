@@ -384,7 +384,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            For OLD_DIR, name one directory of each node, even a damaged one: `dir1 dir2 dir3`. If a node has run with several directories, begin with the oldest one. Then repeat this step with each newer one.
+            Replace OLD_DIR with one old directory of each node, even a damaged one: `dir1 dir2 dir3`. If a node has run with several directories, use the oldest one first. Then repeat this step with each newer one.
             Here, DB is the file from which you have restored.
             Read the notes that raftlab prints: the script can skip confirmed writes. For Kubernetes, skip this step: raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
@@ -836,6 +836,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       reason: *start-again
     - <<: *stop-all
       text: "If the whole cluster is lost, or if you want to go back to the snapshot's data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+      reason: To go back, restore each node from that snapshot. Then skip the steps about `keys.sh` and `writes.sh`.
       is_fallback: true
     - *restore
   own-cluster:
@@ -1246,7 +1247,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - text: "{?!back}If {node}'s process still runs, end it with `kill -9`. Then start {node} with its old data."
       starts: [node]
       command: pgrep -a etcd
-      reason: This command lists the processes of etcd. While the old process runs, a new one can't start. A killed node keeps all entries that it has confirmed.
+      reason: "Run this command on {node}'s machine. If it lists several processes, end only the one with {node}'s settings. While the old process runs, a new one can't start. A killed node keeps all entries that it has confirmed."
     - text: "{?back}Let your service manager kill etcd if a shutdown takes too long. In systemd, this setting is `TimeoutStopSec`."
   version-too-old:
     - {text: "Start {together} with etcd {needed_version} and <together:its|their> old data.", reason: "An older minor version can't use this data. To go back, follow etcd's downgrade guide, or restore a backup from before the upgrade."}
