@@ -58,7 +58,7 @@ class _Size(NamedTuple):
     height: int
 
 
-_SIZES: Final = {"wide": _Size(wide, 1920, top=190, height=790), "narrow": _Size(narrow, 820, top=10, height=960)}
+_SIZES: Final = {"wide": _Size(wide, 1920, top=190, height=820), "narrow": _Size(narrow, 820, top=10, height=960)}
 
 
 def page(

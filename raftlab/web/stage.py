@@ -24,7 +24,7 @@ from raftlab.web.page import Browser
 
 Area = tuple[float, float, float, float]
 """Left, top, width and height, in the units of a picture."""
-_WIDE: Final = (30, 190, 1860, 790)
+_WIDE: Final = (30, 190, 1860, 820)
 _WIDE_WITHOUT_LOGS: Final = (30, 210, 1160, 810)
 """The canvas shows only these areas of a picture, because the page has its own caption."""
 _NODE_WIDTH: Final = 136

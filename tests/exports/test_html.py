@@ -55,6 +55,14 @@ def test_each_beat_has_its_words_its_pictures_and_a_link() -> None:
     ]
 
 
+def test_the_page_shows_the_whole_map_of_links() -> None:
+    layout = data_of(text_of("bridge-partition"))["layouts"]["wide"]
+
+    boxes = [it for it in layout["shapes"] if it[0] == "Box" and it[1].endswith(" ground")]
+
+    assert max(y + height for _, _, _, _, y, _, height, *_ in boxes) <= layout["top"] + layout["height"]
+
+
 def test_a_real_clusters_page_names_the_lines_that_prove_it() -> None:
     assert re.search(r"<small>[^<]*n1\.log:\d+", page(Show(tell(real().timeline)), "a real cluster"))
 
