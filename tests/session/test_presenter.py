@@ -1308,7 +1308,7 @@ def test_the_preview_of_a_cut_counts_with_each_sides_own_lists(sentence: str, ke
     ("name", "sentence", "keys", "words"),
     [
         (FAST_JOINT, "4 of 6 nodes confirm", "5 c 6 c", 'n5 confirmed "old+new" before it stopped.'),
-        ("joint-consensus", "4 of 6 nodes confirm", "2 c", 'n5 confirms "old+new", too.'),
+        ("joint-consensus", "4 of 6 nodes have", "2 c", 'n5 confirms "old+new", too.'),
         ("bridge-partition", "so it starts an election", "w", "n3 sees a higher term in n2's answer and steps down"),
     ],
 )

@@ -111,7 +111,8 @@ def test_a_skipped_entry_is_struck_out_and_stays_filled() -> None:
         ("joint-consensus", "4 of 6 nodes", "1 c >", "Entry 3 lists both the old voters and the new voters."),
         ("joint-consensus", "n5 confirms", "1 c > >", "before it stopped. Entry 4 lists the voters n4, n5 and n6."),
         ("joint-consensus", "4 of 6 nodes", "4 c 5 c > w > > > >", "n1's list of voters, so it gets no heartbeats."),
-        ("joint-consensus", "n4 wins term 2", "", "know that entry 4 is committed"),
+        ("joint-consensus", "n4 wins term 2", "", "n1 committed entry 4, but never told n4."),
+        ("removed-leader", "still leads", "1 / > > > x > >", "n1 doesn't know that its removal is committed."),
         (FAST_JOINT, "n5 confirms", "1 c > > > > >", "n3 never got the entry that removes it. It gets no heart"),
         (FAST_JOINT, "n5 confirms", "1 c > > > > > >", "steps down. n3 is removed and can't win. But its"),
         (FAST_JOINT, "n5 confirms", "1 c > > > > > > >", "n3 can't win: its log lacks the committed entry"),
@@ -216,6 +217,12 @@ def test_the_leader_gets_its_dashed_ring_before_the_other_old_voters(caption: st
     rows = scene_after("joint-consensus", caption, keys).after.rows
 
     assert [it.name for it in rows if it.is_learner] == dashed.split()
+
+
+def test_the_old_voters_are_not_pale_while_the_caption_is_about_them() -> None:
+    rows = scene_after("joint-consensus", "aren't dashed yet", "").after.rows
+
+    assert not any(it.is_dim for it in rows)
 
 
 def test_removed_nodes_have_a_label_that_learners_lack() -> None:
@@ -404,7 +411,7 @@ HALVES = "/ 1 2 3 enter"
         ("exactly-once", "Now entries 2 and 3", "2 c > > > > > > 1 r", "commits the older entry 2 and entry 3."),
         (SINGLE, "removes n3", "/ 1 3 enter", "can't reach n2 and n4. Leader n1 reaches too few voters"),
         (SINGLE, "counts n4", "2 c 1 c", "is a new list of voters. No running node uses it. Too few voters still run."),
-        (SINGLE, "removes n3", "1 c", "No running node uses it. Enough voters still run."),
+        (SINGLE, "removes n3", "1 c", "A majority of each list still runs."),
         (JOINT, "n1 adds entry 4", HALVES, "no vote from an old voter. It needs votes from 2 old voters."),
         (JOINT, "n1 adds entry 4", HALVES, "n1 has no votes. It isn't in its own list of voters."),
         (JOINT, "no longer counts itself", "1 c", "Entry 4 is a new list of voters. No running node uses it."),

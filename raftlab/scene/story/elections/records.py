@@ -182,6 +182,9 @@ class Elections:
             return tr("Its timer has run out, and it can't hear {leader}.", leader=leader)
         leading = cluster.leader() if self.walk.timeline.header.is_simulation else None
         if leading and name not in leading.config.members():
+            has_open_removal = name not in node.config.members() and node.commit_index < node.config_index
+            if has_open_removal and leading.config_index <= leading.commit_index:
+                return tr("{node} doesn't know that its removal is committed.", node=name)
             text = tr("{node} isn't in {leader}'s list of voters, so it gets no heartbeats.")
             return text.format(node=name, leader=leading.name)
         timer = self.walk.timeline.event(event.cause) if isinstance(event, e.TimerFired) and event.cause else None

@@ -109,7 +109,8 @@ def unused_list(cluster: Cluster, name: str) -> str:
         return ""
     text = tr("Entry {index} is a new list of voters. No running node uses it.", index=leader.config_index)
     if is_quorum(old, live) and is_quorum(new, live):
-        return sentences(text, tr("Enough voters still run.") if len(sides(cluster, only_running=True)) == 1 else "")
+        both = tr("A majority of each list still runs.")
+        return sentences(text, both if len(sides(cluster, only_running=True)) == 1 else "")
     is_enough = has_majority(cluster) or is_quorum(old, live) or is_quorum(new, live)
     return sentences(text, "" if is_enough else tr("Too few voters still run."))
 
