@@ -821,6 +821,9 @@ def test_a_win_shows_and_names_its_voters_if_the_election_began_before_the_actio
     assert scene.reason == "n1 had voted before the failure, so this vote still counts."
     assert [set(bar.counted) for bar in scene.after.bars] == [{"n1", "n2", "n3"}]
 
+    scene = scene_of(acted(2, 3, "1c2c."))
+    assert scene.reason == "n1 and n2 had voted before the failure, so their votes still count."
+
     scene = scene_of(acted(2, 3, "5c."))
     assert scene.reason == "n1 and n2 have voted for n3. 3 of 5 votes are a majority."
     assert [(it.voter, it.text) for it in scene.after.arrows()] == [("n1", YES), ("n2", YES)]

@@ -259,7 +259,12 @@ class Elections:
         win = self.walk.note(win_beat(*self.walk.now, name, term, yes, config_of(cluster, name)))
         others = [it for it in yes if it != name]
         if gone := [it for it in others if not runs(cluster, it) or cluster.is_cut(it, name)]:
-            because = tr("{voter} had voted before the failure, so this vote still counts.", voter=gone[0])
+            because = tr_count(
+                "{nodes} had voted before the failure, so this vote still counts.",
+                "{nodes} had voted before the failure, so their votes still count.",
+                len(gone),
+                nodes=list_or_count(gone, most=4),
+            )
             win.draft = replace(win.draft, sure_reason=because)
         elif others and not cluster.off:
             facts = {"nodes": list_or_count(others, most=4), "node": name}
