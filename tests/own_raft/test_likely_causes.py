@@ -307,8 +307,15 @@ def test_elections_that_a_partition_can_explain_get_only_a_guess_after_a_failure
         after_a_win(9, RIVALS) + "; c term=10 vote=a; a role=leader",
         after_a_win(1, RIVALS + "; b down=true; c down=true") + "".join(f";a term={it} ms=4" for it in range(3, 70)),
         after_a_win(3, RIVALS),
+        after_a_win(7, f"{RIVALS}; {starts('c', 100)}"),
     ],
-    ids=["one node is cut off", "the last election has a winner", "a majority is down", "only a few terms"],
+    ids=[
+        "one node is cut off",
+        "the last election has a winner",
+        "a majority is down",
+        "only a few terms",
+        "seven terms",
+    ],
 )
 def test_failed_elections_after_a_win_are_not_always_evidence(path, changes):
     assert "After term" not in " ".join(after_failure(path, changes))

@@ -578,3 +578,14 @@ def test_empty_logs_fit_each_narrow_picture(height: int) -> None:
 
     for width in range(30, 70):
         assert CellDrawing(width, height, DARK).draw(still(picture)).lines()
+
+
+@pytest.mark.parametrize(("indices", "has_count"), [((3, 4), True), ((2, 3), False)])
+def test_deleted_entries_get_no_count_if_some_can_be_hidden(indices: tuple[int, ...], has_count: bool) -> None:
+    log = tuple(Cell(index, 2, "x=2", "waiting") for index in (2, 3, 4))
+    deleted = tuple(("n1", Cell(index, 1, "x=1", "lost")) for index in indices)
+    picture = Picture(tuple(Row(f"n{it}", log=log) for it in range(1, 8)), columns=(2, 3, 4, 5), deleted=deleted)
+
+    drawn = "".join(CellDrawing(120, 11, DARK).draw(still(picture)).lines())
+
+    assert ("2 deleted" in drawn) == has_count

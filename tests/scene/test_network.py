@@ -4,6 +4,7 @@ from itertools import combinations
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.documents.scenario import read_scenario
 from raftlab.scene.acts.director import Act
@@ -147,3 +148,13 @@ def test_a_learner_that_reaches_all_voters_is_no_possible_winner(tmp_path: Path)
     story = _with_triangle_cut(tmp_path / "a.yaml", "nodes: 4, learners: [n4]")
 
     assert story.beats[-1].reason.startswith("No voter reaches a majority")
+
+
+def test_a_link_does_not_look_repaired_when_its_nodes_change_rows() -> None:
+    story = show(RING)
+    start = Picture(tuple(Row(f"n{it}") for it in range(1, 6)), position=story.beats[-1].position)
+
+    act = with_network(Act(start, replace(start, rows=start.rows[::-1])), story.beats[-1], story.timeline)
+
+    assert act.end.on_map != act.start.on_map
+    assert not act.end.repaired

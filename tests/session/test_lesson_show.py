@@ -167,6 +167,21 @@ def test_nobody_has_to_be_quick_the_story_stops_before_the_try_is_lost() -> None
     assert not show.play.verdict.right
 
 
+def test_after_a_stop_the_progress_bar_has_no_marks_for_beats_after_the_verdict() -> None:
+    structure = STRUCTURE.replace("no-leader: leader is None", "no-leader: term > 1")
+    show = LessonShow(play(at="stop-it", structure=structure))
+    leader = show.play.session.state().leader()
+    assert leader is not None
+    show.do(Crash(leader.name))
+    told(show)
+
+    show.play_on()
+    marks = show.players[0].scene().progress_terms
+    told(show)
+
+    assert marks == show.players[0].scene().progress_terms
+
+
 def test_a_step_tells_the_beats_that_its_lesson_asks_for() -> None:
     beats = 'within: 2s\n    beats: [{see: elect.win, say: "There it is."}]\n  - ask'
     show = LessonShow(play(at="leader", structure=STRUCTURE.replace("within: 2s\n  - ask", beats)))
@@ -1007,6 +1022,15 @@ def test_a_hint_does_not_suggest_a_crash_that_has_happened() -> None:
 
     assert show.play.hints_shown[0].startswith("Without n1 and n5")
     assert show.play.hint() == "When n1 is down, repair the network (`x`)."
+
+
+def test_a_step_whose_hints_are_all_followed_does_not_deny_that_it_has_hints() -> None:
+    structure = STRUCTURE.replace("    hints: 1\n", "    hints: 1\n    skip-hints: [len(up) < 3]\n")
+    controls = LessonControls(play(at="stop-it", structure=structure), lambda: None)
+
+    controls.hint()
+
+    assert controls.message == "There are no more hints."
 
 
 def test_a_flying_confirmation_has_a_tick_so_that_it_does_not_look_like_a_node() -> None:
