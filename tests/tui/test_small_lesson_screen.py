@@ -550,7 +550,7 @@ async def test_your_right_answer_gets_a_tick() -> None:
     [
         ("odd-node-sizing", 5, "", "round trip: 160 ms", 3),
         ("odd-node-sizing", 5, "1 enter n", "round trip: 20 ms", 1),
-        ("figure-7", 1, "1 enter n", "2 deleted", 1),
+        ("figure-7", 1, "1 enter n", "entries 6–7 replaced  e  8", 1),
         ("split-votes", 4, "", "There is no leader.", 2),
         ("split-votes", 4, "", "time left", 2),
         ("partition-recovery", 9, "", "┆t1 x=7┆", 2),

@@ -197,6 +197,8 @@ def paint_labels_beside_nodes(painting: Painting) -> None:
                 canvas.text(x, y, label, painting.palette.muted)
         elif _label_place(painting, row, label) == "node" and canvas.is_free(x, y, cells(label)):
             canvas.text(x, y, label, painting.palette.bad if row.fault else painting.palette_of(row).ink)
+        if row.role == "follower" and not has_links:
+            _name_replaced(painting, row)
 
 
 def paint_groups_beside_votes(painting: Painting) -> None:
@@ -227,13 +229,9 @@ def paint_check(painting: Painting, check: Check) -> None:
 def _deleted(painting: Painting, row: Row, palette: Palette) -> None:
     """Write each deleted entry below its old place. Without a free line there, use the place if it is empty."""
     canvas, places = painting.canvas, painting.places
-    below = painting.y[row.name] + 1 + places.edge
-    is_below = below <= places.bottom and below not in places.cuts and not places.has_row_at(below)
-    y = below if is_below else painting.y[row.name]
-    deleted = [it for name, it in painting.picture.deleted if name == row.name and it.index in painting.columns]
-    if not is_below:
-        _count_replaced(painting, row, [it.index for it in deleted], palette)
-    for cell in deleted:
+    below = _line_for_deleted(painting, row)
+    is_below, y = below is not None, below or painting.y[row.name]
+    for cell in (it for name, it in painting.picture.deleted if name == row.name and it.index in painting.columns):
         x = painting.entry_x(cell.index)
         if not (is_below or canvas.is_free(x, y, places.entry_width - 1)):
             continue
@@ -251,14 +249,26 @@ def _deleted(painting: Painting, row: Row, palette: Palette) -> None:
         canvas.text(x + 1, y, cut(text, places.entry_width - 2), palette.lines[hue(cell.term)])
 
 
-def _count_replaced(painting: Painting, row: Row, deleted: list[int], palette: Palette) -> None:
-    """If new entries cover several deleted entries, write the number of deleted entries after the log."""
-    columns, places, y = painting.columns, painting.places, painting.y[row.name]
-    # A picture knows only the deleted entries in its columns. At the first or last column, the count can be too low.
-    if len(deleted) > 1 and {*deleted} <= {*columns[1:-1]} & {it.index for it in row.log}:
-        x, words = places.log_x + row.filled(columns) * places.entry_width, tr("{count} deleted", count=len(deleted))
-        if x + cells(words) <= places.width and painting.canvas.is_free(x, y, cells(words)):
-            painting.canvas.text(x, y, words, palette.bad)
+def _line_for_deleted(painting: Painting, row: Row) -> int | None:
+    """Return the line below a row, or None if this line isn't free."""
+    places = painting.places
+    below = painting.y[row.name] + 1 + places.edge
+    return below if below <= places.bottom and below not in places.cuts and not places.has_row_at(below) else None
+
+
+def _name_replaced(painting: Painting, row: Row) -> None:
+    """If new entries cover several deleted entries, name them beside the follower.
+
+    After the log, the words would seem to be about the columns above them.
+    """
+    deleted = {it.index for name, it in painting.picture.deleted if name == row.name}
+    # A picture knows only the deleted entries in its columns. At the first or last column, there can be more.
+    are_covered = len(deleted) > 1 and deleted <= {*painting.columns[1:-1]} & {it.index for it in row.log}
+    if are_covered and _line_for_deleted(painting, row) is None:
+        words = tr("entries {first}–{last} replaced", first=min(deleted), last=max(deleted))
+        x, y = painting.places.follower_x - 1 - cells(words), painting.y[row.name]
+        if x >= 0 and painting.canvas.is_free(x, y, cells(words)):
+            painting.canvas.text(x, y, words, painting.palette_of(row).bad)
 
 
 def _last_entry(painting: Painting, end: LogEnd, y: int, palette: Palette) -> None:
