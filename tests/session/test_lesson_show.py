@@ -719,6 +719,19 @@ def test_a_long_reason_stays_long_enough_to_read_it() -> None:
     assert show.players[0].scene().reason.startswith("A leader needs 3 votes")
 
 
+def test_a_candidate_that_was_refused_asks_again_before_it_wins() -> None:
+    show = course_step("partition-recovery", "survive")
+    show.do(Crash("n1"))
+    told(show)
+    show.do(Heal())
+
+    assert told(show)[2:5] == [
+        "n3 and n4 do not vote for n2.",
+        "n2 asks the others for their votes.",
+        "n2 counts its votes.",
+    ]
+
+
 def test_a_vote_request_to_a_leader_has_an_arrow_too() -> None:
     show = LessonShow(also_allowing("timer", "elections", "two-leaders"))
     show.do(SetTimer("n3", 0))

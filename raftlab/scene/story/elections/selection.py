@@ -72,13 +72,13 @@ def with_whole_elections(possible: list[Beat], kept: list[Beat]) -> list[Beat]:
 
 
 def with_rivals_starts(possible: list[Beat], kept: list[Beat]) -> list[Beat]:
-    """Return `kept`. If a win directly follows another candidate's start or failure, add the winner's start."""
+    """Return `kept`. If a win directly follows the start or failure of another election, add the winner's start."""
     wins = {
         (win.node, win.term)
         for rival, win in pairwise(kept)
         if rival.is_about("elect.start", "elect.no", *_FAILURES)
         and win.is_about("elect.win")
-        and win.node != rival.node
+        and (win.node, win.term) != (rival.node, rival.term)
     }
     starts = (it for it in possible if isinstance(it, ElectionBeat) and it.is_about("elect.start"))
     added = [it for it in starts if (it.node, it.term) in wins and not it.is_alone]  # The only voter asks nobody.
