@@ -1398,7 +1398,7 @@ def test_no_node_is_pale_after_a_teachers_action() -> None:
 
 def test_the_slide_on_which_the_timers_of_the_voters_restart_says_so() -> None:
     slides = slides_of("elections", "first-leader")
-    number = next(at for at, it in enumerate(slides) if "Each node that votes restarts" in it.sheet.reason)
+    number = next(at for at, it in enumerate(slides) if "votes, and restarts its timer" in it.sheet.reason)
 
     before, after = ({row[0].text: row[-1].part for row in it.sheet.rows} for it in slides[number - 1 : number + 1])
 
