@@ -1911,8 +1911,8 @@ def test_a_node_with_a_damaged_disk_has_certainly_lost_entries() -> None:
     assert show.players[0].current_beat.reason.startswith("n3 has lost entries that it had already saved.")
 
 
-def test_the_slow_answer_is_in_the_picture_that_speaks_of_it_and_not_among_the_votes() -> None:
-    assert ["yes (term 1)" in it for it in pictures("commit", 9)] == [False, True, False, False]
+def test_the_slow_answer_is_in_the_pictures_that_speak_of_it_and_not_among_the_votes() -> None:
+    assert ["yes (term 1)" in it for it in pictures("commit", 9)] == [False, True, False, True]
 
 
 def test_the_last_picture_of_figure_7_has_the_old_entries_of_both_repaired_logs() -> None:

@@ -13,7 +13,7 @@ from raftlab.core.model import LEADER
 from raftlab.core.quorum import counted_voters, is_quorum, voters_of
 from raftlab.language import tr
 from raftlab.scene.acts.director import Act, majority_bars
-from raftlab.scene.acts.messages import HEARTBEAT, is_back, look_of
+from raftlab.scene.acts.messages import HEARTBEAT, as_outdated, is_back, look_of
 from raftlab.scene.picture import PRE_ASK, Bar, Client
 from raftlab.scene.reach import config_of, confirmed_by, own_copy, reached
 from raftlab.scene.words import is_person
@@ -98,6 +98,8 @@ def show_message(director: Director, beat: Beat) -> Act:
         flight = replace(flight, stays=start.bars == end.bars)  # A repeated confirmation doesn't change the bar.
     elif isinstance(arrival.message, m.AppendEntriesReply) and arrival.message.success and start.rows == end.rows:
         flight = replace(flight, stays=True)  # No bar counts this confirmation, so only the message can show it.
+        if (receiver := end.row(flight.target)) and flight.term < (receiver.term or 0):
+            flight = as_outdated(flight)
     return Act(start, end, (flight,))
 
 

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from msgspec.structs import replace
+
 from raftlab.core import messages as m
 from raftlab.language import tr, tr_as
 from raftlab.scene.acts.director import Flight, short_entry
@@ -62,6 +64,11 @@ def look_of(message: m.Message, sender: str, node: str) -> MessageLook:
         case m.ReadIndexReply():
             text = tr("index {read_index}", read_index=message.read_index)
     return MessageLook(Flight(kind, sender, node, text, message.term), candidate, lit, near)
+
+
+def as_outdated(answer: Flight) -> Flight:
+    """Return the look of a "yes" from an older term. With its usual look, it would seem to count."""
+    return replace(answer, kind="ask", text=tr("yes (term {term})", term=answer.term))
 
 
 def entries_label(entries: Sequence[Entry]) -> str:

@@ -11,7 +11,7 @@ from raftlab.core.messages import AppendEntriesReply
 from raftlab.core.model import CANDIDATE, LEADER
 from raftlab.core.scenario import StoryLine
 from raftlab.language import sentences, tr
-from raftlab.scene.acts.messages import look_of
+from raftlab.scene.acts.messages import as_outdated, look_of
 from raftlab.scene.details.checks import check_in, with_failed_checks
 from raftlab.scene.details.commits import with_commit_indices
 from raftlab.scene.picture import YES
@@ -126,7 +126,7 @@ def _flight_of(waiting: MessageSent, lane: Lane) -> Flight:
         return flight
     receiver, term = lane.timeline.state(len(lane.timeline) - 1).nodes[waiting.to], waiting.message.term
     if term < receiver.current_term:
-        return replace(flight, kind="ask", text=tr("yes (term {term})", term=term))
+        return as_outdated(flight)
     return replace(flight, text=YES)  # Without a majority bar, the sender's name would look like a second node.
 
 
