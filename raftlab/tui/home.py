@@ -215,7 +215,7 @@ class HomeScreen(Screen[None]):
             (Piece(lesson.problem or lesson.summary, "bad_text" if lesson.problem else "ink", BOLD),),
         ]
         if self.size.width < _WIDE:
-            return [(), *prose(_RAFT), lines[1]] if self._current == 0 else [(), *lines]
+            return [(), *prose(_RAFT), *lines] if self._current == 0 else [(), *lines]
         return [*prose(_RAFT), (), *lines]
 
     def show_cluster(self) -> None:

@@ -27,6 +27,7 @@ async def test_every_lesson_can_be_reached_and_opened(size: tuple[int, int]) -> 
     async with showing(HomeScreen, size) as (app, pilot):
         for lesson in lessons:
             assert lesson.title in words_in(app, "#lessons")
+            assert f"Lesson {lesson.number}:" in words_in(app, "#about")
             assert lesson.summary[:30] in words_in(app, "#about")
             await pilot.press("down")
             await pilot.pause()
