@@ -33,7 +33,7 @@ def majority(cluster: EtcdCluster) -> Generator[str]:
     expect(not is_written)
     yield tr(
         "{follower} crashes. The client sends `shop=4`, and stops waiting after 2 s. **Without a majority, etcd can't "
-        "commit.** Unlike in the lesson, a lonely leader also steps down.",
+        "commit.** Unlike in the lesson, the lonely leader soon becomes a follower.",
         follower=follower.name,
     )
     for node in cluster.nodes.values():
@@ -42,7 +42,7 @@ def majority(cluster: EtcdCluster) -> Generator[str]:
     cluster.wait_until_ready()
     if client.values("shop") == ["4"]:
         yield tr(
-            "The two crashed nodes restart. The client reads `shop=4`: the new leader had this entry and "
+            "The two crashed nodes restart. The client reads `shop=4`: the elected leader had this entry and "
             "committed it. **After a timeout, a request can still succeed.**"
         )
     else:
