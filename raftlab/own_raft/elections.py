@@ -207,8 +207,8 @@ def refused_votes(run: Elections) -> Paragraph | None:
         is_up_to_date = UNKNOWN not in (*own, *other) and own <= other
         if len(new_terms) >= _MANY_REFUSALS and is_up_to_date and (node, candidate) not in given:
             fact = tr(
-                "In {count} terms without a winner, {candidate} is the only candidate, and {node} reaches the same "
-                "term. But {node} doesn't vote for {candidate} (for example at {place})."
+                "In {count} terms, {node} seems to get {candidate}'s request, but doesn't vote (for example at "
+                "{place}). These terms have no other candidate, and no winner."
             ).format(count=len(new_terms), node=node, candidate=candidate, place=run.place(new_terms[-1]))
             advice = _about_logs(candidate, node, logs)
             return Paragraph(sentences(fact, advice.text), advice.items, refusal=new_terms[-1])

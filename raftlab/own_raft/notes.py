@@ -79,7 +79,7 @@ def notes_on(recording: Recording, trace: Imported) -> Iterator[str | Paragraph]
     back_at_zero = {it.node for it in recording.states if it.term == 0 and it.previous.term > 0 and not it.dead}
     if 2 * len(back_at_zero) > len(recording.nodes):
         yield tr(
-            "Most nodes go back to term 0. If a second test begins there, use `--test` to give each test its own file."
+            "Most nodes go back to term 0. If the file has several tests, use `--test` to give each test its own file."
         )
     assumption = recording.false_assumption()
     # A late or kept vote can look like a missing line, so its hint comes before the doubts about the recorder.
@@ -203,8 +203,8 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
     looks_like_restart = state.role is FOLLOWER and state.commit <= state.log.snapshot_index
     if first.invariant in ("Monotonic Term", "Monotonic Commit") and looks_like_restart:
         yield tr(
-            "If your test restarts {node} here, raftlab has missed the restart. Start the recorder again each time a "
-            "node starts.",
+            "If your test restarts {node} here, raftlab has missed the restart. Start the recorder each time a node "
+            "starts, after the node has read its saved state.",
             node=state.node,
         )
     if first.invariant == "Persistent State" and _forgets_only_term(state):

@@ -1784,7 +1784,7 @@ def test_a_longer_log_with_an_older_term_is_no_reason_to_refuse_a_vote(path):
     term = "c term={0} role=candidate vote=c ms=200; a term={0} role=follower vote=none"
     text = said(path, f"{SECOND}; a log=111; b log=12; c log=12; " + ";".join(map(term.format, range(3, 15))))
 
-    assert "In 12 terms without a winner, c is the only candidate, and a reaches" in text
+    assert "In 12 terms, a seems to get c's request, but doesn't vote" in text
     assert f"(for example at run.jsonl:{len(path.read_text().splitlines())})" in text
     assert "The last entry of c has term 2 and index 2. The last entry of a has term 1 and index 3." in text
     assert "An equal log" not in text

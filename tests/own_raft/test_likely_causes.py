@@ -376,4 +376,4 @@ def test_the_diagnosis_of_a_folder_with_several_runs_points_to_check(path):
 
 
 def test_the_first_advice_for_many_elections_says_that_the_code_can_be_correct(path):
-    assert "Do this first: Partitions and lost messages can cause" in said(path, UNREST, "diagnose")
+    assert "Do this first: Check whether this also happens" in said(path, UNREST, "diagnose")
