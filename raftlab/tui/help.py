@@ -93,7 +93,7 @@ def _symbols(of_screen: Iterable[tuple[str, str]], unused: list[str]) -> list[Li
         ("x=6", tr("no number: same term as the entry before")),
         ("━━ ██ ──", tr("the steps of the animation. The thick one is on the screen")),
         (tr("filled"), tr("committed (the node might not know it yet)")),
-        (tr("dashed"), tr("not committed, or raftlab has not seen the commit")),
+        (tr("dashed"), tr("not committed, as far as raftlab knows")),
         ("● ✎ ⚑", tr("a breakpoint, a note, the marked event")),
     ]
     lines: list[Line] = [(Piece(tr("signs"), "muted", BOLD),)]

@@ -425,7 +425,7 @@ def test_a_candidate_without_its_own_vote_is_not_a_missing_line(path):
             ["A snapshot that you don't record"],
             "`boot`",
         ),
-        (f"{STORED}; a commit=1; a role=follower commit=0", ["Start the recorder again"], "`boot`"),
+        (f"{STORED}; a commit=1; a role=follower commit=0", ["Start the recorder each time"], "`boot`"),
         ("a term=1 role=candidate vote=a; a role=leader", ["with only its own vote."], "line is missing"),
         (
             f"{ELECTED}; c term=1 unsaved=true",
@@ -1743,7 +1743,7 @@ def test_a_node_that_never_votes_for_a_good_candidate_points_to_the_log_comparis
     elections = ";".join(map(term.format, range(2, 2 + terms)))
     text = said(path, f"{ELECTED}; c term=1 vote=a; a log=11; {logs}; {elections}{later}")
 
-    assert ("doesn't vote for b" in text and "RequestVote" in text) == has_advice
+    assert ("b's request, but doesn't vote" in text and "RequestVote" in text) == has_advice
     assert ("Check that an equal log gets the vote" in text) == has_advice
     assert ("The last entry of c has term 1 and index 1." in text) == has_advice
 
@@ -1752,8 +1752,8 @@ def test_refused_votes_are_named_if_no_node_ever_wins(path):
     term = "{1} term={0} role=candidate vote={1} ms=200; {2} term={0} role=follower vote=none"
     text = said(path, ";".join(term.format(it, *("ab" if it % 2 else "ba")) for it in range(1, 11)))
 
-    assert "becomes the leader. In 5 terms without a winner, a is the only candidate" in text
-    assert "run.jsonl:21). Both logs are empty. - Check that an equal log gets the vote" in text
+    assert "becomes the leader. In 5 terms, b seems to get a's request" in text
+    assert "and no winner. Both logs are empty. - Check that an equal log gets the vote" in text
     assert "check the other conditions for a vote in RequestVote." in text
     assert "First compare the terms" not in text
 

@@ -125,7 +125,7 @@ REFUSALS = in_terms(5, starts("a", 200) + "; b term={0}") + "; b term=6 role=can
 def test_the_fix_for_equal_logs_comes_before_other_causes(path):
     text = said(path, REFUSALS)
 
-    assert "run.jsonl:13). Both logs are empty. - Check that an equal log gets the vote: write `>=`, not `>`." in text
+    assert "and no winner. Both logs are empty. - Check that an equal log gets the vote: write `>=`, not `>`." in text
     assert "has no vote yet" not in text
 
 

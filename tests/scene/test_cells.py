@@ -588,4 +588,4 @@ def test_deleted_entries_get_no_count_if_some_can_be_hidden(indices: tuple[int, 
 
     drawn = "".join(CellDrawing(120, 11, DARK).draw(still(picture)).lines())
 
-    assert ("2 deleted" in drawn) == has_count
+    assert (f"entries {indices[0]}–{indices[1]} replaced" in drawn) == has_count
