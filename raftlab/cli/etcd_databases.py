@@ -13,7 +13,7 @@ from raftlab.cli.output import progress_bar, say, say_note, table
 from raftlab.core.errors import RaftlabError
 from raftlab.language import listed, sentences, tr, tr_count
 lazy from raftlab.importers.etcd.database import Change, Keys, database_in, read_changes, read_keys
-lazy from raftlab.importers.etcd.database_gaps import Gap, gaps_of, newest, unknown_changes
+lazy from raftlab.importers.etcd.database_gaps import Gap, differences, gaps_of, newest, unknown_changes
 lazy from raftlab.importers.etcd.wal.requests import shown as printable
 lazy from raftlab.importers.etcd.wal.writes import change_command
 
@@ -114,13 +114,13 @@ def print_missing_keys(other: Path, now: Path, undo: bool) -> None:
     FILE is a backup, a node's `member/snap/db`, or a node's data directory. Keep the clients stopped from the snapshot
     until you have run the commands. Otherwise a command can overwrite a new value.
 
-    raftlab leaves out the values that the cluster has had before. Some commands begin with `#`, so they don't run.
-    Such a command would change a key that the snapshot has, or add a key that had a lease. The list can include keys
-    that clients have deleted, so read it first.
+    Without `--undo`, raftlab leaves out the old values that the cluster still remembers. Some commands begin with `#`,
+    so they don't run. Such a command would change a key that the snapshot has, or add a key that had a lease. The list
+    can include keys that clients have deleted, so read it first.
     """
     cluster, file = read_keys(database_in(now)), database_in(other)
     theirs = read_keys(file)
-    different = unknown_changes(cluster._replace(history=set()), theirs)
+    different = differences(cluster, theirs)
     wanted = different if undo else unknown_changes(cluster, theirs)
     changes = read_changes(file, wanted)
     doubts = 0
@@ -132,6 +132,8 @@ def print_missing_keys(other: Path, now: Path, undo: bool) -> None:
         say(*([f"# {it}" for it in (doubt, command) if it] if doubt else [command]))
     added = len(changes) - doubts
     say_note(tr("keys to add: {added}. Keys that need your decision: {comments}", added=added, comments=doubts))
+    if added and (undo or cluster.compacted > theirs.revision):
+        say_note(tr("these commands can add keys that clients have deleted on purpose. Remove each such command"))
     if left_out := [f"`{printable(it)}`" for it in different if it not in wanted]:
         text = tr_count(
             "raftlab left out {count} key that the cluster has deleted or changed later: {keys}. "

@@ -264,7 +264,7 @@ def uncounted_votes(run: Elections) -> Paragraph | None:
         votes=_votes_needed(run),
     )
     says_yes = tr("When a node votes for a candidate, its answer must say yes.")
-    same_term = tr("An answer to RequestVote makes a candidate step down only if its term is higher.")
+    same_term = tr("An answer to RequestVote makes a candidate step down only if the answer's term is higher.")
     formula = tr(
         "Your formula for a majority must be right. "
         "If your cluster has exactly {nodes} voters, a candidate needs {votes} votes.",

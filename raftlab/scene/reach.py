@@ -137,13 +137,14 @@ def is_voter(cluster: Cluster, node: Node) -> bool:
       and still lists n3. The picture shows n3 without a vote.
     - `node` lists itself as a voter, and the link from the asked node to `node` is cut. Example: leader n1 removes n3,
       but n3 is cut off and can't know this. The picture still shows n3 as a voter.
-    - `node` uses "old+new", and the asked node's list isn't committed yet. Then an old voter can still be needed.
+    - `node` uses "old+new", and the asked node hasn't committed this change yet. Then an old voter can be needed.
     """
 
     def keeps_own_list(other: Node) -> bool:
         is_later = UNKNOWN not in (node.config_index, other.config_index) and node.config_index > other.config_index
         is_own_voter = node.name in voters_of(config_of(cluster, node.name))
-        is_joint = own is not UNKNOWN and bool(own.outgoing) and not is_list_committed(cluster, other)
+        is_same = own is not UNKNOWN and bool(own.outgoing) and own.voters == config_of(cluster, other.name).voters
+        is_joint = is_same and not is_list_committed(cluster, other)
         return is_later or (is_own_voter and (is_joint or cluster.is_cut(other.name, node.name)))
 
     own = node.config

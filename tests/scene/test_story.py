@@ -852,3 +852,11 @@ def test_figure_8_explains_terms_and_needs_no_copy_of_the_paper() -> None:
 
     assert beats[1].reason.startswith("A term is the number of an election.")
     assert [it.sentence for it in beats if "(a)" in it.sentence or "also refuses" in it.reason] == []
+
+
+def test_a_removed_node_stays_dashed_during_a_later_change() -> None:
+    shown = show("tests/data/stories/two-joint-changes.yaml")
+
+    ends = [shown.act(at).end for at, beat in enumerate(shown.beats) if beat.at_us >= 3_000_000]
+
+    assert {row.is_learner for it in ends for row in it.rows if row.name in ("n2", "n3")} == {True}

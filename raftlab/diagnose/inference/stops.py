@@ -199,7 +199,7 @@ def _hung_leader(history: ClusterHistory, signal: Sign, end_us: int) -> Sign | N
         return None
     # A follower that has already asked for votes before the signal has other trouble.
     requests = history.all("refused-lease", node, signal.at_us - ELECTION_TIME, line.at_us)
-    firsts = {it.peer: it for it in reversed(requests)}.values()
+    firsts = {it.peer: it for it in reversed(requests)}.values()  # These are the first requests of each node.
     if not (misses := [it for it in firsts if it.at_us > signal.at_us]):
         return None
     down = _down(history, node, min(misses, key=lambda it: it.at_us), "signal")

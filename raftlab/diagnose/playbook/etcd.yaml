@@ -384,7 +384,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            Replace OLD_DIR with one old directory of each node, even a damaged one: `dir1 dir2 dir3`. If a node has run with several directories, use the oldest one first. Then repeat this step with each newer one.
+            Here, OLD_DIR is a list with one old directory of each node, even a damaged one: `dir1 dir2 dir3`. If a node has run with several directories, use the oldest one first. Then repeat this step with each newer one.
             Here, DB is the file from which you have restored.
             Read the notes that raftlab prints: the script can skip confirmed writes. For Kubernetes, skip this step: raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
@@ -828,7 +828,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       wipes: true
       purpose: add-node
       skips_through: new-cluster
-      risk: "Risk: if clients have written to {node} since its restore, the other nodes lack these writes. Keep {node}'s data directory, so that you can repeat these writes. Until {node} runs again, another failure can stop the cluster."
+      risk: "Risk: this step doesn't bring back the snapshot's data. For that, skip this step, and rebuild the cluster from the snapshot. Also, if clients have written to {node} since its restore, the other nodes lack these writes. Keep {node}'s data directory, so that you can repeat these writes. Until {node} runs again, another failure can stop the cluster."
       command: |-
         etcdctl member list -w table
         etcdctl member remove ID &&

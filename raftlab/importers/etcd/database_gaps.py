@@ -24,10 +24,15 @@ class Gap(NamedTuple):
     is_proven: bool
 
 
-def unknown_changes(own: Keys, theirs: Keys) -> dict[bytes, Version]:
-    """Return each last change in `theirs` that `own` doesn't remember, unless the result is the same in both."""
+def differences(own: Keys, theirs: Keys) -> dict[bytes, Version]:
+    """Return the last change in `theirs` of each key that has another value in `own`. The oldest change comes first."""
     changes = sorted(theirs.last.items(), key=lambda it: it[1].revision)
-    return {key: it for key, it in changes if (key, it) not in own.history and own.value_hash(key) != it.value_hash}
+    return {key: it for key, it in changes if own.value_hash(key) != it.value_hash}
+
+
+def unknown_changes(own: Keys, theirs: Keys) -> dict[bytes, Version]:
+    """Return the `differences` that `own` doesn't remember."""
+    return {key: it for key, it in differences(own, theirs).items() if (key, it) not in own.history}
 
 
 def gaps_of(file: Path, databases: dict[Path, Keys]) -> list[Gap]:
