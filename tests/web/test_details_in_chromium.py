@@ -838,7 +838,9 @@ def test_a_phone_offers_to_pick_a_line_only_when_the_line_is_in_view(visit, step
     pick = page.get_by_role("button", name="pick this line")
     assert pick.bounding_box()["y"] > 667
 
-    page.get_by_text("Go to the lines").click()
+    # Playwright's own click can scroll first. Then the lines are in view, and the button disappears.
+    button = page.get_by_text("Go to the lines").bounding_box()
+    page.mouse.click(button["x"] + 20, button["y"] + 20)
 
     page.wait_for_function("() => document.querySelector('.steering .main').getBoundingClientRect().bottom <= 667")
     assert 0 < page.locator(".lines [aria-current]").bounding_box()["y"] < 500
