@@ -92,7 +92,7 @@ def _for_own_raft(text: str, width: int, *, names_check: bool) -> Iterator[str]:
     """Yield the wrapped lines of an answer without a broken rule. Only `raftlab check` knows the test's result."""
     if not names_check:
         more = tr(
-            "`raftlab check` also reads this recording. If it has run your test, it also shows the test's result."
+            "`raftlab check` also reads this recording. If that command has run your test, it shows the test's result."
         )
         text = f"{text.rstrip()}\n\n{more}"
     for line in text.split("\n"):

@@ -177,7 +177,7 @@ def _nodes_down(known: Evidence, findings: Sequence[Finding]) -> list[str]:
     history, down = known.history, known.ending.down
     if any(it.kind in kinds_with("forces-out") for it in findings):
         down = sorted({*down, *history.stopped_by_removal(), *down_when_forced_out(history)})
-    down = [it for it in down if not ((stop := history.final_stop(it)) and stop.hangs)]
+    down = [it for it in down if not history.hangs_at_the_end(it)]
     listed = {original_name(node) for it in history.all("voters") for node in it.members}
     if known.ending.leader not in listed:
         return down  # The logged lists of voters lack the leader, so they can lack other nodes too.

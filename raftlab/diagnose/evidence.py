@@ -161,7 +161,8 @@ class Evidence:
     def down_without_trouble(self, findings: Iterable[Finding | Case]) -> list[str]:
         """Return the voters that are down, and that can start with their old data."""
         troubled = {node for it in findings if it.kind not in kinds_with("needs-only-a-start") for node in it.nodes}
-        return [it for it in sorted(self.voters - troubled) if (stop := self.history.final_stop(it)) and not stop.hangs]
+        down = filter(self.history.final_stop, sorted(self.voters - troubled))
+        return [it for it in down if not self.history.hangs_at_the_end(it)]
 
     def nodes_to_ask(self, main: Finding) -> list[str]:
         """Return the nodes that probably answer a command at the end, the best one first."""

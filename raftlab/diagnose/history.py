@@ -165,6 +165,11 @@ class ClusterHistory:
         """Return the nodes that have log lines, or to which a connection has worked."""
         return {*self.files, *(it.peer for it in self.all("connected"))}
 
+    def hangs_at_the_end(self, node: str) -> bool:
+        """Return whether the node's process still hangs in its shutdown at the end of the files."""
+        stop = self.final_stop(node)
+        return bool(stop and stop.hangs)
+
     def final_stop(self, node: str) -> Sign | None:
         """Return the node's last "down" period if the node doesn't return from it. Otherwise return None."""
         down = self.last("down", node)

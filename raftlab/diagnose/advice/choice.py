@@ -101,13 +101,13 @@ def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, 
     """Return the actions of the finding about `node`. If they name only this node, advise to repeat them."""
     named = (it for it in first.do_first if it.mentions.intersection(first.nodes) and it.purpose != "once")
     own = [it for it in named if not it.mentions.issuperset(nodes)]
-    once = [it for it in first.do_first if it.purpose == "new-cluster"]
+    rebuilds = [it for it in first.do_first if it.purpose == "new-cluster"]
     values = {"node": node, "rest": [it for it in nodes if it not in first.nodes]}
     # Some steps affect all nodes, so nobody should repeat them: a new cluster, or a check of the network.
-    if once or first.kind in kinds_with("shared-advice"):
+    if rebuilds or first.kind in kinds_with("shared-advice"):
         too = fill(tr("Do this step for {rest}, too."), values)
         new = {it: replace(it, text=sentences(it.text, too), mentions=it.mentions.union(nodes)) for it in own}
-        return tuple(it if it in once else new.get(it, it) for it in first.do_first)
+        return tuple(it if it in rebuilds else new.get(it, it) for it in first.do_first)
     note = (
         tr("In the commands, use each node's own values, such as its address.") if any(it.command for it in own) else ""
     )
