@@ -114,9 +114,9 @@ def print_missing_keys(other: Path, now: Path, undo: bool) -> None:
     FILE is a backup, a node's `member/snap/db`, or a node's data directory. Keep the clients stopped from the snapshot
     until you have run the commands. Otherwise a command can overwrite a new value.
 
-    Without `--undo`, raftlab leaves out the old values that the cluster still remembers. Some commands begin with `#`,
-    so they don't run. Such a command would change a key that the snapshot has, or add a key that had a lease. The list
-    can include keys that clients have deleted, so read it first.
+    Without `--undo`, raftlab leaves out keys that clients have deleted or changed since FILE. After a `compact`, it
+    can't recognize all deleted keys, so read the list first. Some commands begin with `#`, so they don't run. Such a
+    command would change a key that the snapshot has, or add a key that had a lease.
     """
     cluster, file = read_keys(database_in(now)), database_in(other)
     theirs = read_keys(file)

@@ -836,7 +836,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       reason: *start-again
     - <<: *stop-all
       text: "If the whole cluster is lost, or if you want to go back to the snapshot's data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
-      reason: To go back, restore each node from that snapshot. Then skip the steps about `keys.sh` and `writes.sh`.
+      reason: If you want to go back to the snapshot, choose that file, even if another file is newer. Only in this case, skip the steps about `keys.sh` and `writes.sh`. Then you lose all writes after the snapshot.
       is_fallback: true
     - *restore
   own-cluster:
