@@ -144,13 +144,15 @@ def test_a_slow_message_stays_in_the_picture(tab: Page, tmp_path: Path, caption:
     story = scenario_part("joint-consensus").open().show
     number = next(at for at, it in enumerate(story.beats, 1) if caption in it.sentence)
     (tmp_path / "story.html").write_text(page(story, "joint-consensus"), "utf-8")
-    tab.add_init_script("""const pen = CanvasRenderingContext2D.prototype;
+    # The very first picture must be the right one, so no later frame runs.
+    tab.add_init_script("""window.requestAnimationFrame = () => 0;
+      const pen = CanvasRenderingContext2D.prototype;
       pen.clearRect = () => (window.written = []);
       pen.fillText = (text) => window.written.push(text);""")
 
     tab.goto(f"{(tmp_path / 'story.html').as_uri()}#beat={number}")
 
-    assert tab.wait_for_function("window.written").json_value().count("old+new →") == count
+    assert tab.evaluate("window.written").count("old+new →") == count
 
 
 def test_the_page_of_a_check_opens_at_the_broken_rule(tab: Page, tmp_path: Path) -> None:

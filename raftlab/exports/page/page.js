@@ -126,5 +126,5 @@ addEventListener("hashchange", () => asked() !== beat && go(asked(), true));
 document.fonts.addEventListener("loadingdone", draw);
 addEventListener("resize", chooseLayout);
 bright.addEventListener("change", () => { chooseLayout(); tell(); });
-chooseLayout();
 go(asked(), asked() === 0);
+chooseLayout();
