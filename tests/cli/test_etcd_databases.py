@@ -147,7 +147,7 @@ def test_a_deleted_key_is_named_but_returns_only_with_undo(options, commands, tm
 
     assert re.findall("(?m)^[^#].*", result.stdout) == commands
     assert ("left out 2 keys" in " ".join(result.stderr.split())) == (not options)
-    assert ("on purpose" in " ".join(result.stderr.split())) == bool(options)
+    assert ("can bring back" in " ".join(result.stderr.split())) == bool(options)
     assert ("# etcdctl put -- y 1" in result.stdout) == bool(options)
 
 
@@ -157,7 +157,7 @@ def test_after_compact_the_commands_can_bring_a_deleted_key_back(tmp_path: Path)
 
     result = CliRunner().invoke(main, ["etcd", "keys", f"{tmp_path}/old", "--not-in", f"{tmp_path}/now"])
 
-    assert "on purpose" in " ".join(result.stderr.split())
+    assert "can bring back" in " ".join(result.stderr.split())
 
 
 WARNINGS = {"another value": "conflict", "never had": "skipped", "once had": "outdated", "the proof": "unsure"}

@@ -384,7 +384,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            Here, OLD_DIR is a list with one old directory of each node, even a damaged one: `dir1 dir2 dir3`. If a node has run with several directories, use the oldest one first. Then repeat this step with each newer one.
+            Replace OLD_DIR with the old directories of all nodes, such as `dir1 dir2 dir3`. Include damaged directories, too. If a node has run with several directories, use the oldest one first. Then repeat this step with each newer one.
             Here, DB is the file from which you have restored.
             Read the notes that raftlab prints: the script can skip confirmed writes. For Kubernetes, skip this step: raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
@@ -586,7 +586,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
   old-data: *lost-data
   wiped:
     - text: "{?!voted_empty}Look for {node}'s old data. If you find it, correct `--data-dir` or the mount, restart {node}, and skip the next steps."
-      reason: "Copy the old data first. If {node} has followed a leader since its empty start, only keep the copy. With the old data, {node} could crash."
+      reason: "First make a backup of the old data. If {node} has followed a leader since its empty start, it could crash with the old data. In that case, go on with the next steps instead."
       stops: [node]
     - *repair
   damaged-files:
@@ -828,7 +828,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       wipes: true
       purpose: add-node
       skips_through: new-cluster
-      risk: "Risk: this step doesn't bring back the snapshot's data. For that, skip this step, and rebuild the cluster from the snapshot. Also, if clients have written to {node} since its restore, the other nodes lack these writes. Keep {node}'s data directory, so that you can repeat these writes. Until {node} runs again, another failure can stop the cluster."
+      risk: "Risk: the cluster won't have the snapshot's data. If you want that data, rebuild the cluster instead. If clients have written to {node} since its restore, the other nodes lack these writes. Keep {node}'s data directory, so that you can repeat these writes. Until {node} runs again, another failure can stop the cluster."
       command: |-
         etcdctl member list -w table
         etcdctl member remove ID &&
