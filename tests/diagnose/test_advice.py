@@ -154,7 +154,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("swaponefile-35", "are swapped. Then stop both nodes, start each with its own data, and skip all later"),
         ("forcenew-35", "still look healthy.\n  5b. Or, if you choose the old cluster"),
         ("forcenew-35", "When the old cluster has a leader, remove n3"),
-        ("addwrongport-34", "Do this first: If n2 can use http"),
+        ("addwrongport-34", "Do this first: If http://127.0.0.1"),
         ("forcenew-35", "Risk: you give up one cluster. You lose the changes"),
         ("forcenew-35", "stop n3, and keep a copy"),
         ("emptymajority-35", "even if no client uses this node"),

@@ -160,7 +160,7 @@ def _is_over_while_a_node_hangs(case: Case, other: Case) -> bool:
     """Return whether `case` is over, and a node still doesn't answer at the end of the files."""
     # A cluster that has lost its majority can still lack it while this node is silent.
     has_ended = _is_pause(case) or (case.is_back and _is_over(case) and case.kind not in kinds_with("stops-writes"))
-    still_fails = other.kind == "unreachable" and other.end_us > other.history.end_us - _WELL_BEFORE
+    still_fails = other.kind in ("unreachable", "not-listening") and other.end_us > other.history.end_us - _WELL_BEFORE
     hangs = other.kind == "silent-leader" or (still_fails and not other.is_back)
     is_separate = other.node not in case.nodes or case.end_us + REPORT_DELAY < other.start_us
     return has_ended and hangs and is_separate and not other.history.first("removed", other.node, other.start_us)

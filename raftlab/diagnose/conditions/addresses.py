@@ -177,9 +177,10 @@ def _working_update(case: Case, url: str) -> Sign | None:
 
 
 def find_proof_that_it_runs(case: Case) -> bool:
-    """Find proof that the node runs, although its address refuses connections: a later line, or an open connection."""
+    """Find proof that the node runs, although nobody listens at its address: a later line, or an open connection."""
     history, node, at_us = case.history, case.node, case.marks["first"].at_us
-    if not (case.connection.refused and history.first("line", node, end_us=at_us - _PORT_OPENS)):
+    is_closed = case.connection.refused or _has_left_the_address(case)
+    if not (is_closed and history.first("line", node, end_us=at_us - _PORT_OPENS)):
         return False
     if history.is_etcd and not any(history.first(it, node) for it in ("started", "connected", "follows", "leads")):
         return False  # With `--log-level=warn`, a restart can hide between two lines.
@@ -190,6 +191,23 @@ def find_proof_that_it_runs(case: Case) -> bool:
         if not was_down:
             return case.mark("still_logs", after)
     return case.mark("connected", _open_connection(case))
+
+
+def _has_left_the_address(case: Case) -> bool:
+    """Return whether the node has listened at the address that fails, but no longer does after a restart."""
+    tried = case.logged.tried_address
+    addresses = [it.logged.value for it in _listen_settings(case)]
+    return bool(tried) and any(tried in it for it in addresses) and not _listens_at(tried, addresses[-1])
+
+
+def _listen_settings(case: Case) -> list[Sign]:
+    """Return the node's values of `--listen-peer-urls` until the failed connection."""
+    return case.history.settings("listen-peer-urls", case.node, case.marks["first"].at_us)
+
+
+def _listens_at(address: str, urls: str) -> bool:
+    """Return whether a node with these listen URLs can accept a connection to this address."""
+    return any(it in urls for it in ("0.0.0.0", "::", address))
 
 
 def _open_connection(case: Case) -> Sign | None:
@@ -205,10 +223,10 @@ def _open_connection(case: Case) -> Sign | None:
 
 def add_listen_address(case: Case) -> None:
     """Add the node's listen address, if other nodes try its old address or another port of this host."""
-    settings = case.history.settings("listen-peer-urls", case.node, case.marks["first"].at_us)
+    settings = _listen_settings(case)
     addresses = [it.logged.value for it in settings]
     tried = case.logged.tried_address
-    if tried and addresses and not re.search(rf"0\.0\.0\.0|::|{re.escape(tried)}", addresses[-1]):
+    if tried and addresses and not _listens_at(tried, addresses[-1]):
         earlier = next((it for it in addresses if tried in it), "")
         host = tried.partition(":")[0]
         case.addresses.other_port = not earlier and f"{host}:" in re.findall(r"[\d.]+:", addresses[-1])

@@ -111,12 +111,24 @@ def find_silence_of_follower(case: Case) -> bool:
     is_second_process = history.first("already-running", node, wakes_us, wakes_us + LOCK_WARNING)
     if is_second_process or not lasts_long_enough or not _continues(history, node, wakes_us):
         return False
+    if _misses_a_working_leader(case, wakes_us):
+        return False
     case.mark("wakes", wakes)
     case.end_us = min(wakes_us, case.end_us + _ALL_TIMEOUTS)
     if node in case.voters or not case.voters:  # A learner never asks for votes, so its silence proves less.
         last_us = history.line_times_us(node, before.at_us, case.start_us)[-1]
         case.mark("before_wakes", replace(before, at_us=last_us))
     return _all_its_connections_time_out(case, wakes_us) or not _writer_can_be_cut_off(case)
+
+
+def _misses_a_working_leader(case: Case, wakes_us: int) -> bool:
+    """Return whether the node now looks for a leader in vain. After a pause, it would hear the old leader at once."""
+    history = case.history
+    search = history.first("search", case.node, wakes_us - MOMENT, wakes_us + MOMENT)
+    leader = history.last("new-leader", end_us=case.start_us)
+    if not (search and leader and search.end_us > wakes_us + ELECTION_TIME):
+        return False
+    return not history.has_stepped_down(leader.node, search.end_us)
 
 
 def _can_come_from_a_pause(error: str) -> bool:

@@ -384,7 +384,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            Replace OLD_DIR with the old directories of all nodes, such as `dir1 dir2 dir3`. Include damaged directories, too. If a node has run with several directories, use the oldest one first. Then repeat this step with each newer one.
+            Here, OLD_DIR is a list of the old directories of all nodes, such as `dir1 dir2 dir3`. Include damaged directories, too. If a node has run with several directories, use the oldest one first. Then repeat this step with each newer one.
             Here, DB is the file from which you have restored.
             Read the notes that raftlab prints: the script can skip confirmed writes. For Kubernetes, skip this step: raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
@@ -1199,7 +1199,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       reason: "etcd logs this error only if it finds no WAL. If the data is lost, wait for a majority. Then remove {node}, and add it again."
     - text: "{?cannot_commit}{?is_second_voter}If {first_voter} is still down, start it with its old data."
       starts: [first_voter]
-    - text: "{?cannot_commit}{?is_own_url}If {node} can use {stored_url}, start it with this address."
+    - text: "{?cannot_commit}{?is_own_url}If {stored_url} is the right address for {node}, start {node} with this address."
       reason: "Put the address into `--initial-cluster` and `--initial-advertise-peer-urls`. `--listen-peer-urls` needs the same port, with an IP address of the machine."
     - text: "{?cannot_commit}{?!is_own_url}Check whether {node} or another node really uses {stored_url}. If so, write `NAME={stored_url}` in {node}'s `--initial-cluster`. NAME is the node with this address. Then start {node}."
       reason: "If this is {node}'s own address, also put it into `--initial-advertise-peer-urls`. `--listen-peer-urls` needs the same port, with an IP address of the machine."

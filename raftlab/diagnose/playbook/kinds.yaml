@@ -1359,7 +1359,7 @@ paused-follower:
   when: [find_failed_connection, find_silence_of_follower]
   unless: [node]
   headline: "{node} was probably paused: it didn't answer, and it started no election."
-  effect: "{first} notices this at {time}. {node} continues later, without a restart."
+  effect: "{first} logs the missing answer at {time}. {node} continues later, without a restart."
   steps:
     first: "{first} gets no answer from {node}."
     last: "{last} gets no answer from {node}."
