@@ -8,7 +8,13 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.invariants.recorded import Assumption, State, Violation
 from raftlab.core.invariants.recorded.disks import KILL_US
 from raftlab.core.model import FOLLOWER, LEADER
-from raftlab.importers.own_raft.hints import ZERO_AS_NO_VOTE, can_show_elections, termless_snapshot, zero_breaks_rule
+from raftlab.importers.own_raft.hints import (
+    ZERO_AS_NO_VOTE,
+    can_show_elections,
+    early_recorder,
+    termless_snapshot,
+    zero_breaks_rule,
+)
 from raftlab.language import listed, sentences, shown, tr
 from raftlab.own_raft.elections import why_no_leader
 from raftlab.own_raft.facts import Elections
@@ -77,7 +83,8 @@ def notes_on(recording: Recording, trace: Imported) -> Iterator[str | Paragraph]
             fields=listed(f"`{it}`" for it in unknown[:_MOST_FIELDS]),
         )
     back_at_zero = {it.node for it in recording.states if it.term == 0 and it.previous.term > 0 and not it.dead}
-    if 2 * len(back_at_zero) > len(recording.nodes):
+    starts_early = any(early_recorder(it, recording) for it in recording.verdict.violations[:1])
+    if 2 * len(back_at_zero) > len(recording.nodes) and not starts_early:
         yield tr(
             "Most nodes go back to term 0. If the file has several tests, use `--test` to give each test its own file."
         )
@@ -147,7 +154,7 @@ def _several_clusters(recording: Recording) -> str:
         "The debugger shows only the cluster that begins at line {line}. Have you used this file for several "
         "runs? Then use a new file for each run. Does your test start several clusters? Then check each "
         "subtest alone, with `raftlab check --test`. If neither is true, your nodes have lost their "
-        "saved state.",
+        "saved state, or the recorder starts before they have read it.",
         count=recording.clusters,
         line=recording.states[0].line,
     )
@@ -201,7 +208,11 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
             node=state.node,
         )
     looks_like_restart = state.role is FOLLOWER and state.commit <= state.log.snapshot_index
-    if first.invariant in ("Monotonic Term", "Monotonic Commit") and looks_like_restart:
+    if (
+        first.invariant in ("Monotonic Term", "Monotonic Commit")
+        and looks_like_restart
+        and not state.forgets_after_restart
+    ):
         yield tr(
             "If your test restarts {node} here, raftlab has missed the restart. Start the recorder each time a node "
             "starts, after the node has read its saved state.",

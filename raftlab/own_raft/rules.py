@@ -428,7 +428,7 @@ def texts_for(
     fitting = _most_exact_texts(broken, term, is_leader=is_leader, log=log, events=events)
     causes = (
         (TEXTS_BY_RULE["Step Down"].look_at, shown(broken.late_step_down)),
-        (tr("Look at the code that restarts a node."), shown(broken.commit_at_restart)),
+        (tr("Look at the code that restarts a node."), shown(broken.early_recorder or broken.commit_at_restart)),
         (tr("Look at the code that saves and reads the snapshot."), shown(broken.lost_snapshot)),
         (_SNAPSHOT, shown(broken.moved_entries)),
         (_SENDING, _wrong_copy(broken, events)),

@@ -91,6 +91,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     `has_new_snapshot` means that the node's snapshot index rises in the line that breaks the rule.
     `late_step_down` has advice if the wrong entry can come from an old leader that has stepped down late.
     `commit_at_restart` has advice if a commit index in the proofs has risen at a restart.
+    `early_recorder` has advice if the recorder seems to start before a restarting node has set its state.
     `lost_snapshot` and `moved_entries` have advice if a node's snapshot has gone wrong in this line or an earlier one.
     If two copies of an entry have different commands, `different_command` is the command in the second copy.
     """
@@ -112,6 +113,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     commit_at_restart: str = ""
     lost_snapshot: str = ""
     moved_entries: str = ""
+    early_recorder: str = ""
 
     @property
     def is_about_kept_entry(self) -> bool:

@@ -12,7 +12,14 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UP, Config
 from raftlab.core.origin import Origin
 from raftlab.importers.imported import Imported
-from raftlab.importers.own_raft.hints import commit_at_restart, find_hints, late_step_down, lost_snapshot, moved_entries
+from raftlab.importers.own_raft.hints import (
+    commit_at_restart,
+    early_recorder,
+    find_hints,
+    late_step_down,
+    lost_snapshot,
+    moved_entries,
+)
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -138,6 +145,7 @@ class _Trace:
                 has_new_snapshot=state.log.snapshot_index > state.previous.log.snapshot_index,
                 late_step_down=late_step_down(state, self._recording), different_command=violation.different_command,
                 commit_at_restart=commit_at_restart(violation, self._recording),
+                early_recorder=early_recorder(violation, self._recording),
                 lost_snapshot=lost_snapshot(violation, self._recording),
                 moved_entries=moved_entries(violation, self._recording),
             )  # fmt: skip

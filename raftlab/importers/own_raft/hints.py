@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.events import NodeObserved
 from raftlab.core.invariants.recorded import Assumption
-from raftlab.core.model import CANDIDATE, LEADER
+from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.core.origin import PossibleBug
 from raftlab.importers.own_raft.timers import timer_not_reset
 from raftlab.language import stored
@@ -224,6 +224,28 @@ def late_step_down(state: State, recording: Recording) -> str:
             "This is a bug if {node} can send entries before it steps down."
         )
         return leader.fill_in(text, place=recording.place(leader))
+    return ""
+
+
+def early_recorder(violation: Violation, recording: Recording) -> str:
+    """Return advice if the recorder seems to start before a restarting node has set its state. Or return ""."""
+    state, old = violation.state, violation.state.previous
+    if state.forgets_after_restart:
+        text = stored(
+            "At {place}, {node} restarts. In its next line, {node} has lost its term or its log. Check that no code "
+            "overwrites the saved state after the node has read it. Set all values, and then start the recorder."
+        )
+        return state.fill_in(text, place=recording.place(old))
+    if violation.invariant != "Persistent State" or state.term or state.log.last_index:
+        return ""
+    for after in (it for it in recording.states if it.previous is state and not it.restarted):
+        has_vote = old.vote and (after.term, after.vote, after.role) == (old.term, old.vote, FOLLOWER)
+        if has_vote or 0 < old.log.last_index <= after.log.last_index:
+            text = stored(
+                "This can be a false alarm: in its next line ({place}), {node} seems to have its saved state again. "
+                "Perhaps the recorder starts too early, before the node reads this state."
+            )
+            return state.fill_in(text, place=recording.place(after))
     return ""
 
 

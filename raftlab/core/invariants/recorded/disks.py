@@ -124,8 +124,7 @@ class Disks:
         is_same_term, leader = restart.term == old.term, self._elections.leaders.get(restart.term)
         if restart.term < old.term:
             text = old.fill_in(stored("{node} forgets term {term} when it restarts."))
-            now = proof(restart, "term", stored("{node} restarts in term {term}."))
-            self._found.add("Persistent State", text, in_term(old), now)
+            self._found.add("Persistent State", text, in_term(old), in_term(restart))
         elif is_same_term and old.vote not in (None, restart.vote):
             text = old.fill_in(stored("{node} forgets its vote when it restarts."))
             words = stored("{node} restarts without this vote. So it can vote twice in term {term}.")

@@ -9,10 +9,11 @@ from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
+from raftlab.core.invariants.recorded.proofs import Proof, in_term
+
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.core.invariants.recorded.proofs import Proof
     from raftlab.core.invariants.recorded.state import State
 
 
@@ -78,6 +79,9 @@ class Findings:
 
         A violation with an `index` also needs Assumption.ENTRIES. A harmful violation replaces a harmless one.
         """
+        last = proofs[-1].state
+        if last.forgets_after_restart and all(it.state is not last.previous for it in proofs):
+            proofs = *proofs[:-1], in_term(last.previous), proofs[-1]
         with_line = tuple(it for it in proofs if it.state.line)
         violation = Violation(invariant, text, with_line, index, is_harmless, different_command)
         key = invariant, (*needs, Assumption.ENTRIES) if index else needs

@@ -39,7 +39,8 @@ def in_order(proofs: Iterable[Proof]) -> list[Proof]:
 
 def in_term(state: State) -> Proof:
     """Return the proof that shows a node's term."""
-    return proof(state, "term", stored("{node} is in term {term}."))
+    text = stored("{node} restarts in term {term}.") if state.restarted else stored("{node} is in term {term}.")
+    return proof(state, "term", text)
 
 
 def stores(state: State, entry: Entry) -> Proof:
@@ -51,6 +52,8 @@ def stores(state: State, entry: Entry) -> Proof:
 def commits(state: State, entry: Entry) -> Proof:
     """Return the proof that a node commits an entry in this state."""
     text = stored("{node} commits entry {index} from term {term}.")
-    if state.commit > entry.index:
+    if state.restarted:
+        text = stored("{node} restarts with commit index {commit}. This includes entry {index} from term {term}.")
+    elif state.commit > entry.index:
         text = stored("{node} commits up to entry {commit}. This includes entry {index} from term {term}.")
     return proof(state, "commit", text, index=entry.index, term=entry.term)

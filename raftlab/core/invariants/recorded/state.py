@@ -64,6 +64,13 @@ class State(Struct, gc=False):
         entry = self.log.entry(old.snapshot_index)
         return entry is not None and entry.term < (old.snapshot_term or 0)
 
+    @property
+    def forgets_after_restart(self) -> bool:
+        """Whether the node restarts in its previous state, and now goes back to term 0 or to an empty log."""
+        old = self.previous
+        forgets = self.term == 0 < old.term or self.log.last_index == 0 < old.log.last_index
+        return old.restarted and not self.restarted and forgets
+
     def fill_in(self, text: str, /, **values: object) -> str:
         """Fill in a text. By default, `{node}`, `{term}`, `{vote}` and `{commit}` come from this state."""
         own = {"node": self.node, "term": self.term, "vote": self.vote, "commit": self.commit}
