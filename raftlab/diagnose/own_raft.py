@@ -69,7 +69,8 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         while origin and last + 1 < len(timeline) and timeline.origin(last + 1) == origin:
             last += 1
         proof = tr("{node} moves to term {term}, but doesn't vote in this term.", node=event.node, term=event.term)
-        return _report(found("possible-bug", verdict, advice.text, [(last, proof)], last, *map(Action, advice.items)))
+        action = _action(advice.items[0], advice.items[1:])
+        return _report(found("possible-bug", verdict, advice.text, [(last, proof)], last, action))
 
     if not timeline.postings("BecameLeader"):
         verdict = tr("raftlab finds no broken rule in this recording, but no node becomes the leader.")
@@ -105,8 +106,8 @@ def _broken_rule(timeline: Timeline, name: str) -> Finding | None:
             rule = texts_for(event, term, is_leader=role is LEADER, log=node.log if node else None, events=events)
             name_of_rule = shown(event.invariant)
             effect = tr("The rule {invariant} says: {sentence}", invariant=name_of_rule, sentence=rule.sentence)
-            actions = Action(rule.look_at, reason=rule.advice), *map(Action, rule.otherwise + rule.checklist)
-            return found("broken-rule", _sentence(event.text), effect, event.proofs, position, *actions)
+            action = _action(rule.look_at, (rule.advice, *rule.otherwise), rule.checklist)
+            return found("broken-rule", _sentence(event.text), effect, event.proofs, position, action)
     for position in timeline.postings("InvariantBroken"):
         if isinstance(event := timeline.event(position), InvariantBroken) and event.invariant == "Linearizability":
             effect = tr("The checker Porcupine can't put the requests in an order that explains all answers.")
@@ -128,6 +129,11 @@ def _finding(
     steps = tuple(_step(timeline, name, *it) for it in proofs)
     nodes = tuple(sorted({node for it in steps if (node := timeline.event(it.event).node)}))
     return Finding(kind, headline, effect, nodes, steps[0].at_us, steps[-1].at_us, steps, main, actions)
+
+
+def _action(text: str, paragraphs: Sequence[str], checklist: Sequence[str] = ()) -> Action:
+    """Return one action for all possible causes. Several actions would get numbers, like steps."""
+    return Action(text, reason="\n".join((*filter(None, paragraphs), *(f"- {it}" for it in checklist))))
 
 
 def _report(*findings: Finding) -> Diagnosis:

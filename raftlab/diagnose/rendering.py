@@ -41,7 +41,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
         text = re.sub(
             "`[^`]*`", lambda code: code[0].replace(" ", "\0") if len(code[0]) <= _SHORT_CODE else code[0], text
         )
-        more = " " * cells(head)
+        more = " " * cells(head) + ("  " if text.startswith("- ") else "")
         wrapped = wrap(
             text, width, initial_indent=head, subsequent_indent=more, break_long_words=False, break_on_hyphens=False
         )

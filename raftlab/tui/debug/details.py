@@ -100,8 +100,6 @@ def _findings(view: DebugView, found: Diagnosis) -> list[Line]:
         _advice(action, head.removeprefix("1. ") + labelled(action, number, is_over=found.is_over))
         for number, (action, head) in enumerate(numbered(main.do_first))
     ]
-    if advice and view.timeline.header.is_own_raft:  # The other actions are the checklist for the first one.
-        advice = [advice[0] + [(Piece(f"- {it.text}", "muted"),) for it in main.do_first[1:]]]
     if advice:
         lines += [*(_muted(next_step(found)) if found.is_over else []), *advice[0]]
     for number, step in enumerate(main.steps, 1):
