@@ -23,6 +23,8 @@ lazy from raftlab.diagnose.rendering import with_short_rebuild
 lazy from raftlab.importers.imported import skipped_lines
 lazy from raftlab.importers.reading import NOT_STARTED, STILL_PACKED
 lazy from raftlab.importers.text_log import NO_TIME, UNKNOWN_FORM
+lazy from raftlab.own_raft.results import SavedResults
+lazy from raftlab.own_raft.runs import Run
 lazy from raftlab.session import Opened
 
 
@@ -81,18 +83,25 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
         width = min(120, max(60, shutil.get_terminal_size((120, 24)).columns))
         text = as_markdown(found) if form == "markdown" else as_text(found, width)
         if form == "text" and header.is_own_raft and not found.is_broken:
-            say(*_for_own_raft(text, width, names_check=bool(header.doubt) and not found.findings))
+            say(*_for_own_raft(text, width, traces[0]))
         else:
             say(*text.split("\n"))
     if found.is_broken:
         sys.exit(1)
 
 
-def _for_own_raft(text: str, width: int, *, names_check: bool) -> Iterator[str]:
-    """Yield the wrapped lines of an answer without a broken rule. Only `raftlab check` knows the test's result."""
-    if not names_check:
+def _for_own_raft(text: str, width: int, file: str) -> Iterator[str]:
+    """Yield the wrapped lines of an answer without a broken rule. An abort comes first, if `raftlab check` saved it."""
+    abort = SavedResults().add_to(Run(file)).abort
+    if abort and abort.place:
+        warning = tr(
+            "Look at this error first. It ends the recording early, so other advice can point to correct code."
+        )
+        text = f"{sentences(abort.sentence(), warning)}\n\n{text}"
+    else:
         more = tr(
-            "`raftlab check` also reads this recording. If that command has run your test, it shows the test's result."
+            "A recording doesn't show why your test ends. If an exception or a panic ends it, look at that error "
+            "first. To run your test and see its result, run `raftlab check -- YOUR_TEST_COMMAND`."
         )
         text = f"{text.rstrip()}\n\n{more}"
     for line in text.split("\n"):
