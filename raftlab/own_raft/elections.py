@@ -40,10 +40,11 @@ _ROLE_CHANGES: Final = (e.BecameFollower, e.BecamePreCandidate, e.BecameCandidat
 _RANDOM_TIMEOUT: Final = tr("Each node must choose a new random timeout for each election.")
 _EQUAL_LOG: Final = tr("A voter must accept an equal log as up to date: compare the last indexes with `>=`, not `>`.")
 _OWN_VOTE: Final = tr("A candidate must count its own vote.")
+_TRY_AGAIN: Final = tr("When a candidate's timer runs out, it must start an election in a new term.")
 _BASICS: Final = (
     tr("A node must reset its vote when it sees a higher term."),
     _OWN_VOTE,
-    tr("When a candidate's timer runs out, it must start an election in a new term."),
+    _TRY_AGAIN,
     _EQUAL_LOG,
 )
 
@@ -97,7 +98,7 @@ def _equal_timeouts_or_basics(run: Elections) -> Paragraph | None:
 def _checklist(run: Elections) -> Paragraph:
     stuck = stuck_candidates(run) or Paragraph()
     text = sentences(stuck.text, tr("If your test needs a leader, check these things:"))
-    return Paragraph(text, (_RANDOM_TIMEOUT, *_BASICS))
+    return Paragraph(text, (_RANDOM_TIMEOUT, *(it for it in _BASICS if not (stuck.text and it == _TRY_AGAIN))))
 
 
 def _fast_elections(run: Elections) -> Paragraph | None:
@@ -207,8 +208,8 @@ def refused_votes(run: Elections) -> Paragraph | None:
         is_up_to_date = UNKNOWN not in (*own, *other) and own <= other
         if len(new_terms) >= _MANY_REFUSALS and is_up_to_date and (node, candidate) not in given:
             fact = tr(
-                "In {count} terms, {node} seems to get {candidate}'s request, but doesn't vote (for example at "
-                "{place}). These terms have no other candidate, and no winner."
+                "In {count} terms, {candidate} is the only candidate, but doesn't win. {node} moves to these terms, so "
+                "it probably gets each RequestVote. But {node} doesn't vote (for example at {place})."
             ).format(count=len(new_terms), node=node, candidate=candidate, place=run.place(new_terms[-1]))
             advice = _about_logs(candidate, node, logs)
             return Paragraph(sentences(fact, advice.text), advice.items, refusal=new_terms[-1])

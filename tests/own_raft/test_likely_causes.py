@@ -6,11 +6,13 @@ from click.testing import CliRunner
 from raftlab.cli import main
 from raftlab.core.model import FOLLOWER
 from raftlab.diagnose import diagnose
+from raftlab.own_raft.aborts import Abort
 from raftlab.own_raft.answer import check
+from raftlab.own_raft.results import write_results
 from raftlab.own_raft.runs import Run
 from raftlab.session import open_traces
 from raftlab.tui.debug import details
-from tests.own_raft.lines import ELECTED, UNREST, recording
+from tests.own_raft.lines import AGAIN, ELECTED, EMPTY, STORED, UNREST, recording
 from tests.own_raft.paragraphs import notes_of
 
 
@@ -125,7 +127,7 @@ REFUSALS = in_terms(5, starts("a", 200) + "; b term={0}") + "; b term=6 role=can
 def test_the_fix_for_equal_logs_comes_before_other_causes(path):
     text = said(path, REFUSALS)
 
-    assert "and no winner. Both logs are empty. - Check that an equal log gets the vote: write `>=`, not `>`." in text
+    assert "). Both logs are empty. - Check that an equal log gets the vote: write `>=`, not `>`." in text
     assert "has no vote yet" not in text
 
 
@@ -164,7 +166,7 @@ def test_each_item_of_a_list_has_its_own_line_in_the_diagnosis(path, changes, it
     found = diagnose(open_traces([str(path)]).timeline, str(path))
 
     assert item in lines
-    assert lines[-3].startswith("raftlab used only")
+    assert lines[-4].startswith("raftlab used only")
     assert item in ["".join(it.text for it in line) for line in details._findings(None, found)]
 
 
@@ -359,13 +361,13 @@ def test_the_diagnosis_has_short_lines_and_the_advice_has_its_own_paragraph(path
 
 @pytest.mark.parametrize("changes", [ELECTED, REFUSALS, "a down=true"])
 def test_a_diagnosis_without_a_broken_rule_points_to_check(path, changes):
-    assert said(path, changes, "diagnose").count("`raftlab check` also reads") == 1
+    assert said(path, changes, "diagnose").count("run `raftlab check -- YOUR_TEST_COMMAND`") == 1
 
 
 def test_the_diagnosis_of_a_refused_vote_shows_the_refusal_and_then_the_advice(path):
     text = said(path, REFUSALS, "diagnose")
 
-    assert "but doesn't vote in this term. (run.jsonl:13) 1. Do this first: Check that an equal log gets" in text
+    assert "but doesn't vote in this term. (run.jsonl:13) Do this first: Check that an equal log gets" in text
 
 
 def test_the_diagnosis_of_a_folder_with_several_runs_points_to_check(path):
@@ -377,3 +379,77 @@ def test_the_diagnosis_of_a_folder_with_several_runs_points_to_check(path):
 
 def test_the_first_advice_for_many_elections_says_that_the_code_can_be_correct(path):
     assert "Do this first: Check whether this also happens" in said(path, UNREST, "diagnose")
+
+
+@pytest.mark.parametrize("has_changed", [False, True])
+def test_the_diagnosis_begins_with_the_exception_that_has_ended_this_recording(path, has_changed):
+    path.write_text(recording(ELECTED if has_changed else OLD_LEADER_AND_STUCK_FOLLOWER))
+    abort = Abort("raft.py:41", False, exception="IndexError")
+    write_results([Run("basic", result="failed", stem=str(path.with_suffix("")), abort=abort)], path.parent)
+
+    text = said(path, OLD_LEADER_AND_STUCK_FOLLOWER, "diagnose")
+
+    assert text.startswith("The test stops with `IndexError` at raft.py:41. Look at this error first") != has_changed
+    assert ("YOUR_TEST_COMMAND" in text) == has_changed
+
+
+@pytest.mark.parametrize("command", ["check", "diagnose"])
+@pytest.mark.parametrize(
+    ("changes", "has_state_again"),
+    [
+        (f"{ELECTED}; b {EMPTY}; b term=1 vote=a", True),
+        (f"{STORED}; b {EMPTY}; b term=2 role=candidate vote=b log=1", True),
+        (f"{STORED}; b {EMPTY}; b term=1", False),
+        (f"{STORED}; b {EMPTY}", False),
+        (f"{ELECTED}; a {EMPTY}; a term=1 role=candidate vote=a", False),
+    ],
+)
+def test_a_state_that_returns_after_an_empty_restart_points_to_the_recorder(path, command, changes, has_state_again):
+    assert ("Perhaps the recorder starts too early" in said(path, changes, command)) == has_state_again
+
+
+def test_a_recorder_that_starts_too_early_does_not_look_like_several_tests(path):
+    text = said(path, f"{STORED}; b {EMPTY}; b term=1 vote=a log=1; a {EMPTY}; a term=1 vote=a log=1")
+
+    assert "`--test`" not in text
+
+
+def test_several_clusters_can_come_from_a_recorder_that_starts_too_early(path):
+    assert "starts before they have read it" in said(path, f"{STORED}; {AGAIN}; a term=1 vote=a log=1")
+
+
+@pytest.mark.parametrize("loss", ["term=0 vote=none", "log="])
+def test_a_loss_just_after_a_restart_names_the_line_of_the_restart(path, loss):
+    text = said(path, f"{STORED}; b boot=5; b {loss}")
+
+    assert [it.line for it in check(path).first.steps if "b restarts" in it.text] == [9]
+    assert "Look at the code that restarts a node. At run.jsonl:9, b restarts." in text
+    assert "missed the restart" not in text
+
+
+def test_a_proof_says_that_a_commit_index_comes_from_a_restart(path):
+    text = said(
+        path,
+        f"{ELECTED}; a log=1; a boot=5 role=follower commit=1; b term=2 role=candidate vote=b; "
+        "c term=2 vote=b; b role=leader",
+    )
+
+    assert "a restarts with commit index 1. This includes entry 1 from term 1." in text
+
+
+def test_the_advice_for_stuck_candidates_names_the_new_term_only_once(path):
+    text = said(path, in_terms(1, f"{starts('a', 200)}; {starts('b', 50)}"))
+
+    assert text.count("an election in a new term") == 1
+
+
+def test_the_diagnosis_lists_possible_causes_without_numbers(path):
+    lines = output("diagnose", path, f"{ELECTED}; a log=1; a commit=1").splitlines()
+
+    assert "  Do this first: Look at the code that increases the leader's commit index." in lines
+    assert "    - Ignore answers from older terms." in lines
+    assert "      request." in lines
+
+
+def test_the_advice_about_timers_says_that_the_code_can_be_correct(path):
+    assert "If it doesn't, your code can be correct. If it does, check" in said(path, UNREST)

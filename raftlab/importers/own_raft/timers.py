@@ -26,6 +26,7 @@ _JUST_STORED_US, _SHORTEST_REAL_TERM_US = 20_000, 50_000
 _RESET: Final = stored("Check that a follower resets its election timer after each AppendEntries from its leader.")
 _IF_NOT_NORMAL: Final = (
     stored("Check whether this also happens without partitions and lost messages."),
+    stored("If it doesn't, your code can be correct."),
     stored("If it does, check that a follower resets its election timer after each AppendEntries from its leader."),
 )
 _HEARTBEATS: Final = (
