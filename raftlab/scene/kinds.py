@@ -88,6 +88,7 @@ KINDS: Final = {
     "conf.safe": Kind(members.show_commit_joint),  # The leader commits this entry. Short stories leave this out.
     "conf.new": Kind(members.show_new_members, 9),  # The leader uses only the new voters.
     "conf.done": Kind(entries.show_committed, 7),  # It commits their list.
+    "conf.left": Kind(entries.show_committed),  # It commits its own removal. Short stories leave this out.
     "conf.end": Kind(general.show_still, 8),  # It cancels the change.
     "conf.lost": Kind(general.show_still, 8),  # A new leader doesn't know about the change.
     "conf.no": Kind(general.show_still, 8),  # A node refuses the change.

@@ -30,6 +30,7 @@ from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.explanations.buyers import explain_lost_answers
 from raftlab.scene.story.explanations.lost_terms import (
     delay_losses,
+    empty_entry,
     explain_gaps,
     name_skipped_elections,
     with_open_election,
@@ -119,9 +120,9 @@ class ActionEffects(Struct, frozen=True):
         beats = with_open_election(timeline, story.beats, self.position, self.seen)
         if is_lecture:
             delay_losses(timeline, beats)
-        beats = with_late_entries(timeline, beats)
         if request := self._missing_request(beats[0]):
             beats = [request, *beats]
+        beats = with_late_entries(timeline, beats, "" if is_lecture else self._unshown_entry(story.beats))
         if not is_lecture:  # A lecture explains its own buyers.
             beats = with_unseen_answer(timeline, beats, self.position, self.seen)
         if not is_lecture and any(it.is_about("read.") for it in self.seen):  # A lecture explains its own readers.
@@ -129,6 +130,11 @@ class ActionEffects(Struct, frozen=True):
         if not is_lecture:  # A lecture doesn't explain membership changes.
             beats[-1].reason = sentences(beats[-1].reason, result_of_change(timeline, story.commits, self.position))
         return Show(story.with_beats(beats) if len(beats) > len(story.beats) else story, is_lecture=is_lecture)
+
+    def _unshown_entry(self, beats: list[Beat]) -> str:
+        """Return the name of the user's entry, unless one of the `beats` shows its way to the followers."""
+        name = f"`{self.command.text}`" if isinstance(self.command, Propose) else ""
+        return "" if any(name in it.sentence and not it.is_about("entry.commit") for it in beats) else name
 
     def _missing_request(self, first: Beat) -> Beat | None:
         """Return a beat for the user's request, if the `first` beat is about something else.
@@ -150,6 +156,8 @@ class ActionEffects(Struct, frozen=True):
             elif receiver.transfer_to and receiver.status is UP:
                 text = tr("{node} refuses the command, because {node} is transferring its leadership.")
                 beat.reason = text.format(node=node)
+            elif (log := timeline.state(timeline.step_end(asked)).nodes[node].log).last_index > receiver.log.last_index:
+                beat.reason = tr("{node} stores the request as entry {index}.", node=node, index=log.last_index)
             return beat
         return None
 
@@ -171,6 +179,14 @@ class ActionEffects(Struct, frozen=True):
             name_skipped_elections(timeline, show.beats, self.position)
             name_removed_candidates(timeline, show.beats)
             explain_surprises(timeline, show.beats, self.position, self.seen)
+            self._name_new_entries(show)
+
+    def _name_new_entries(self, show: Show) -> None:
+        """Name the entries that appear without a beat: a winner's empty entry, and the copies in the last picture."""
+        for beat in (it for it in show.beats if it.is_about("elect.win")):
+            beat.reason = sentences(beat.reason, empty_entry(self.lane.timeline, beat))
+        last = len(show.beats) - 1
+        show.beats[last].reason = show.beats[last].reason or who_caught_up(show.shown_before(last), show.act(last).end)
 
     def _name_buyers(self, show: Show) -> None:
         first, command = show.beats[0], self.command

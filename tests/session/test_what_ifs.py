@@ -116,7 +116,7 @@ def test_a_skipped_entry_is_struck_out_and_stays_filled() -> None:
         (FAST_JOINT, "n5 confirms", "1 c > > > > >", "n3 never got the entry that removes it. It gets no heart"),
         (FAST_JOINT, "n5 confirms", "1 c > > > > > >", "steps down. n3 is removed and can't win. But its"),
         (FAST_JOINT, "n5 confirms", "1 c > > > > > > >", "n3 can't win: its log lacks the committed entry"),
-        (FAST_JOINT, "So entry 3", "1 c" + " >" * 10, "5 more times. n2 is removed and can't win. But its"),
+        (FAST_JOINT, "So entry 3", "1 c" + " >" * 11, "5 more times. n2 is removed and can't win. But its"),
         ("star-partition", "", "1 z / enter", "n1 and n2 are cut off from the others."),
     ],
 )
@@ -526,13 +526,13 @@ def test_the_labels_of_removed_nodes_do_not_blink_before_the_leader_steps_down()
         (
             "joint-consensus",
             "No. Only 1 of 3",
-            "4 / enter w > > >",
+            "4 / enter w > > > > >",
             "n3 also needs a majority of the new voters. n2 isn't one of them.",
         ),
         (
             "joint-consensus",
             "No. Only 1 of 3",
-            "4 / enter w > > > x",
+            "4 / enter w > > > > > x",
             "Too many voters have newer logs. So n3 and n4 can't win term 2.",
         ),
     ],
@@ -719,3 +719,24 @@ def test_a_redirect_stays_in_the_picture() -> None:
     scene = scene_after("redirects", "n3 isn't the leader", "")
 
     assert "ask n1" in [it.text for it in Drawing(DARK).frame(scene).moving if isinstance(it, Text)]
+
+
+@pytest.mark.parametrize(
+    ("name", "caption", "words"),
+    [
+        ("removed-leader", "We want to remove", "the scenario skips the rest of its plan."),
+        ("removed-leader", "n1 adds entry 2", "You send `z=3` to n1. n1 stores the request as entry 3."),
+        ("removed-leader", "n1 adds entry 2", "n2, n3 and n4 get `z=3` from n1."),
+        ("removed-leader", "n1 adds entry 2", "n1 commits the new list of voters. 2 of 3 voters have confirmed it."),
+        ("removed-leader", "n1 adds entry 2", "n3 adds an empty entry"),
+        ("removed-leader", "n4 confirms", "get `z=3` from n1. n1 sent `z=3` before it stepped down."),
+        ("bridge-partition", "leader of term 3", "the scenario skips the rest of its plan."),
+        ("bridge-partition", "leader of term 3", "In term 5, n3 tried and didn't win."),
+        ("bridge-partition", "leader of term 3", "n1 has only 1 of 3 votes. n1 has started term 5."),
+        ("bridge-partition", "leader of term 3", "The missing entries have reached n3."),
+    ],
+)
+def test_the_steps_after_a_request_skip_no_event_that_changes_the_picture(name: str, caption: str, words: str) -> None:
+    beats = presenter_after(name, caption, "w").player.show.beats
+
+    assert words in " ".join(f"{it.sentence} {it.reason}" for it in beats)

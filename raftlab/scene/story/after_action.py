@@ -5,7 +5,16 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.commands import Crash, Heal, Partition, Propose, Restart, TransferLeadership
+from raftlab.core.commands import (
+    ChangeMembers,
+    Crash,
+    Heal,
+    Partition,
+    Propose,
+    Restart,
+    SetParameters,
+    TransferLeadership,
+)
 from raftlab.core.configuration import config_at
 from raftlab.core.events import ClientAnswered, ClientAsked, CommandGiven
 from raftlab.core.quorum import is_quorum
@@ -68,13 +77,13 @@ def result_of_change(timeline: Timeline, commits: Commits, action: int) -> str:
 
 
 def skipped_command(earlier: Timeline, action: int, end: int) -> str:
-    """If the `earlier` script has a fault, a repair or a transfer between `action` and `end`, say that it won't run."""
+    """If the `earlier` script changes the cluster between `action` and `end`, say that this won't happen."""
     later = (earlier.event(at) for at in earlier.postings("CommandGiven") if action < at <= end)
     skipped = {type(it.command) for it in later if isinstance(it, CommandGiven) and it.scripted}
     if TransferLeadership in skipped:
         return tr("After your action, the scenario skips its leadership transfer.")
     text = tr("Now you control the run, so the scenario skips the rest of its plan.")
-    return text if skipped & {Partition, Heal, Crash, Restart} else ""
+    return text if skipped & {Partition, Heal, Crash, Restart, ChangeMembers, SetParameters} else ""
 
 
 def _voters_state(timeline: Timeline, commits: Commits, position: int) -> tuple[Config, bool]:

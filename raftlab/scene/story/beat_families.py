@@ -183,9 +183,9 @@ class NewNodes(Beat, kw_only=True):
 
 
 class ConfigEntry(EntryBeat, kw_only=True):
-    """A leader stores or commits a list of voters: "conf.joint", "conf.both", "conf.new" and "conf.done"."""
+    """A leader stores or commits a list: "conf.joint", "conf.both", "conf.new", "conf.done" and "conf.left"."""
 
-    voters: Sequence[str]  # The entry lists these voters. For "conf.done", it has only those that have confirmed it.
+    voters: Sequence[str]  # The entry lists these voters. For a commit, it has only those that have confirmed it.
     entry_term: int | None = None
 
 

@@ -114,7 +114,8 @@ def tell(
         start: The part begins with the event at this position.
         stop: The part ends before this position. With None, it goes to the end of the run.
         is_complete: If true, the story tells whole elections, every commit and every deletion, even beyond `most`.
-            Outside a lecture, it also tells each step-down for a higher term, and each answer to a person.
+            Outside a lecture, it also tells each step-down for a higher term, each answer to a person,
+            and the commit of a leader's own removal.
         is_lecture: This implies `is_complete`. But if no majority runs at the end, repeated elections share one beat.
         has_short_commits: If true, one beat shows how a leader sends an entry, gets confirmations and commits it.
     """
@@ -137,7 +138,7 @@ def tell(
     if header.is_live_etcd:
         beats = with_whole_elections(possible, beats)
     elif is_complete or is_lecture:
-        always = ("entry.more", "log.drop") if is_lecture else ("entry.more", "log.drop", "down.term")
+        always = ("entry.more", "log.drop") if is_lecture else ("entry.more", "log.drop", "down.term", "conf.left")
         answers = [it for it in possible if _is_persons_answer(it) and not is_lecture]  # A lecture shows tickets.
         kept = [it for it in possible if it in beats or it in answers or it.is_about(*always)]
         beats = with_whole_elections(possible, kept)

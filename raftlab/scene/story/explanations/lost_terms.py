@@ -45,7 +45,7 @@ def explain_gaps(timeline: Timeline, beats: list[Beat]) -> None:
     for beat in beats:
         last_won = max((term for at, term in wins.items() if at < beat.position), default=0)
         if isinstance(beat, ElectionResult) and beat.is_about("elect.win"):
-            beat.reason = sentences(_why_it_wins(timeline, beat, last_won) or beat.reason, _empty_entry(timeline, beat))
+            beat.reason = sentences(_why_it_wins(timeline, beat, last_won) or beat.reason, empty_entry(timeline, beat))
         elif isinstance(beat, ElectionBeat) and beat.is_about("elect.start", "elect.two", "elect.again"):
             beat.reason = _why_this_term(timeline, beat, last_won) or beat.reason
         elif beat.is_about("elect.no") and beat.term not in wins.values():
@@ -78,7 +78,7 @@ def _why_it_wins(timeline: Timeline, beat: ElectionResult, won: int) -> str:
     return text.format(node=node, count=beat.share, nodes=list_or_count(older))
 
 
-def _empty_entry(timeline: Timeline, beat: Beat) -> str:
+def empty_entry(timeline: Timeline, beat: Beat) -> str:
     """If the winner of an election begins its term with an empty entry, say so. Otherwise return ""."""
     node = timeline.state(timeline.index_at(beat.at_us)).nodes[beat.node]
     if any(it.kind == "noop" and it.term == beat.term for it in node.log):
@@ -234,7 +234,7 @@ def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -
                 text = tr("In terms {first} to {last}, {nodes} tried and didn't win.")
             nodes = list_or_count(sorted(losers))
             beat.reason = sentences(beat.reason, text.format(first=first, last=last, nodes=nodes))
-        elif beat.is_about("elect.lost") and beat.term > shown_term and beat.term in earlier.values():
+        elif beat.is_about("elect.lost") and beat.term != shown_term and beat.term in earlier.values():
             start = tr("{node} has started term {term}.", node=beat.node, term=beat.term)
             beat.reason = sentences(start, beat.reason)
-        shown_term = max(shown_term, beat.term)
+        shown_term = max(shown_term, beat.term - beat.is_about("elect.again"))  # "Asks again" shows no result.

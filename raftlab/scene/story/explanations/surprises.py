@@ -32,30 +32,40 @@ if TYPE_CHECKING:
 _NAMED_NODES: Final = 4
 
 
-def with_late_entries(timeline: Timeline, beats: list[Beat]) -> list[Beat]:
-    """Return the beats, and one more beat wherever nodes get an entry from a node that has crashed or paused."""
+def with_late_entries(timeline: Timeline, beats: list[Beat], unshown: str) -> list[Beat]:
+    """Return the beats, and one more beat wherever nodes get an entry from a node that has crashed or paused.
+
+    Also add a beat wherever nodes get the entry with the name `unshown`.
+    """
     longer = beats[:1]
     for before, beat in pairwise(beats):
-        longer += [*_late_entries(timeline, before.position + 1, timeline.step_start(beat.first_position)), beat]
+        stop = timeline.step_start(beat.first_position)
+        longer += [*_late_entries(timeline, before.position + 1, stop, unshown), beat]
     return longer
 
 
-def _late_entries(timeline: Timeline, start: int, stop: int) -> Iterator[Beat]:
-    """Yield a beat for the entries that arrive in this range of positions, although their sender doesn't run."""
+def _late_entries(timeline: Timeline, start: int, stop: int, unshown: str) -> Iterator[Beat]:
+    """Yield the beats of `with_late_entries` for the entries that arrive in this range of positions."""
     late: dict[tuple[str, str], dict[str, int]] = {}  # For a sender and an entry: each receiver and its position.
     contents: dict[str, str] = {}  # A name such as "entry 4" doesn't say what is in the entry.
     for at, event in enumerate(timeline.events(start, max(start, stop)), start):
         if entries := appended_by(event):
             arrival = timeline.event(timeline.step_start(at))
-            if isinstance(arrival, e.MessageReceived) and not runs(timeline.state(at), arrival.sender):
-                what = entry_name(entries[0]) if len(entries) == 1 else tr("{count} entries", count=len(entries))
+            what = entry_name(entries[0]) if len(entries) == 1 else tr("{count} entries", count=len(entries))
+            if isinstance(arrival, e.MessageReceived) and (
+                what == unshown or not runs(timeline.state(at), arrival.sender)
+            ):
                 late.setdefault((arrival.sender, what), {})[str(event.node)] = at
                 if len(entries) == 1 and entries[0].kind == "config":
                     contents[what] = _listed_voters(entries[0].index, Config.parse(entries[0].text))
     for (sender, what), who in sorted(late.items(), key=lambda it: max(it[1].values())):
         at, words = max(who.values()), {"nodes": list_or_count(sorted(who), _NAMED_NODES), "what": what, "node": sender}
         sentence = tr_count("{nodes} gets {what} from {node}.", "{nodes} get {what} from {node}.", len(who), **words)
-        reason = sentences(tr("{node} sent {what} before it stopped.", **words), contents.get(what, ""))
+        reason, cluster = "", timeline.state(at)
+        if not runs(cluster, sender):
+            reason = sentences(tr("{node} sent {what} before it stopped.", **words), contents.get(what, ""))
+        elif cluster.nodes[sender].role is not LEADER:
+            reason = tr("{node} sent {what} before it stepped down.", **words)
         yield Beat("custom", at, timeline.time_of(at), sentence, reason)
 
 

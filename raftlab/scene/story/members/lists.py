@@ -153,17 +153,15 @@ class Members:
             return
         before, _ = config_at(leader, index - 1)
         is_new = not _has_two_lists(leader.config) and (_has_two_lists(before) or set(before.voters) != set(voters))
-        # A leader that removes itself gets a beat when it steps down.
-        if is_new and name in voters and len(voters) > 1:
+        if is_new and len(voters) > 1:
             others = (it for it in confirmed_by(leader, index) if it != name)
             have = [it for it in (*own_copy(leader, index), *others) if it in voters]
             because = tr("{share} have confirmed it.", share=share_in_words(len(have), len(voters), "voters"))
             if term != leader.current_term:  # For an entry of an older term, a majority isn't enough (5.4.2).
                 because = older_is_safe(leader.current_term)
             draft = Draft(tr("{node} commits the new list of voters.", node=name), because)
-            walk.note(
-                ConfigEntry("conf.done", *walk.now, node=name, index=index, entry_term=term, voters=have, draft=draft)
-            )
+            kind = "conf.done" if name in voters else "conf.left"
+            walk.note(ConfigEntry(kind, *walk.now, node=name, index=index, entry_term=term, voters=have, draft=draft))
 
     def finish(self) -> None:
         """After the last event, correct each beat that announces a new list of voters which isn't committed soon."""
