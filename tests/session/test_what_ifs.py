@@ -111,7 +111,7 @@ def test_a_skipped_entry_is_struck_out_and_stays_filled() -> None:
         ("joint-consensus", "4 of 6 nodes", "1 c >", "Entry 3 lists both the old voters and the new voters."),
         ("joint-consensus", "n5 confirms", "1 c > >", "before it stopped. Entry 4 lists the voters n4, n5 and n6."),
         ("joint-consensus", "4 of 6 nodes", "4 c 5 c > w > > > >", "n1's list of voters, so it gets no heartbeats."),
-        ("joint-consensus", "n4 wins term 2", "", "n1 committed entry 4, but never told n4."),
+        ("joint-consensus", "n4 wins term 2", "", "n1 never told n4 that entry 4 is committed."),
         ("removed-leader", "still leads", "1 / > > > x > >", "n1 doesn't know that its removal is committed."),
         (FAST_JOINT, "n5 confirms", "1 c > > > > >", "n3 never got the entry that removes it. It gets no heart"),
         (FAST_JOINT, "n5 confirms", "1 c > > > > > >", "steps down. n3 is removed and can't win. But its"),
@@ -740,3 +740,10 @@ def test_the_steps_after_a_request_skip_no_event_that_changes_the_picture(name: 
     beats = presenter_after(name, caption, "w").player.show.beats
 
     assert words in " ".join(f"{it.sentence} {it.reason}" for it in beats)
+
+
+def test_a_leader_still_has_its_crown_when_it_commits_its_own_removal() -> None:
+    scene = scene_after("removed-leader", "still leads", "3 c >")
+
+    assert scene.sentence == "n1 commits the new list of voters."
+    assert [(it.name, it.is_dim) for it in scene.after.rows if it.has_crown] == [("n1", False)]

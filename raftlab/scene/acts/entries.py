@@ -120,9 +120,11 @@ def show_first_commit(director: Director, beat: Commit) -> Act:
 def show_committed(director: Director, beat: Commit | ConfigEntry) -> Act:
     """Show only the moment of a commit: the majority bar is already full, and the entry becomes committed."""
     node, index, have = beat.node, beat.index, tuple(beat.voters)
-    before, after = director.before(beat.position), director.after(beat.position)
+    before = director.before(beat.position)
+    after = beat.position if beat.is_about("conf.left") else director.after(beat.position)  # The step-down comes later.
     bars = director.entry_bars(director.state(before), node, have, index)
-    return Act(director.show(before, index, about=have, bars=bars), director.show(after, index, about=have, bars=bars))
+    start, end = (director.show(at, index, about=(node, *have), bars=bars) for at in (before, after))
+    return Act(start, end)
 
 
 def show_copy_entry(director: Director, beat: OldEntryCopy) -> Act:
