@@ -68,9 +68,10 @@ def test_a_crashed_node_has_no_working_link() -> None:
     assert [it.key[-5:] for it in shapes if isinstance(it, Line)] == ["n2 n5", "n3 n5", "n4 n5"]
 
 
-@pytest.mark.parametrize("name", [RING, "star-partition"])
+@pytest.mark.parametrize("name", [RING, "star-partition", "bridge-partition"])
 def test_the_map_stays_in_one_place(name: str) -> None:
-    pictures = (show(name).act(number).end for number in range(1, len(show(name).beats)))
+    ends = (show(name).act(number).end for number in range(1, len(show(name).beats)))
+    pictures = (it for it in ends if not it.is_asked)  # A question's options take the map's room.
 
     assert len({draw_network(Drawing(DARK).painting(it))[0] for it in pictures}) == 1
 

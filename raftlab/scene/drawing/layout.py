@@ -115,11 +115,10 @@ class Layout:
             height = max(height, WITH_STRIPE)
         return height, float(SMALLEST)
 
-    def free_place(self, needed: float, *, beside_nodes: bool = False) -> tuple[float, float]:
-        """Return the top and the height of the largest free space at the left.
+    def taken_places(self, *, beside_nodes: bool) -> list[tuple[float, float]]:
+        """Return the top and the bottom of each thing at the left, from the highest to the lowest.
 
-        If this space is lower than `needed`, also use the room below the caption, or the room above the progress bar.
-        With `beside_nodes`, the space is only as wide as a bar. So a leader without a bar or a client takes no room.
+        With `beside_nodes`, look only at the width of a bar. So a leader without a bar or a client takes no room.
         """
         below = 130 if self.picture.bars else 84
         nodes = [self.y[row.name] for row in self.picture.rows if row.role != "follower"]
@@ -128,7 +127,14 @@ class Layout:
             nodes += (self.y[it.node] for it in self.picture.clients if it.node in self.y)
         nodes += map(self.bar_y, self.picture.bars)
         lines = map(self.cut_y, self.picture.cuts)
-        busy = sorted([*((y - 120, y + below) for y in nodes), *((y - 4, y + 20) for y in lines)])
+        return sorted([*((y - 120, y + below) for y in nodes), *((y - 4, y + 20) for y in lines)])
+
+    def free_place(self, needed: float, *, beside_nodes: bool = False) -> tuple[float, float]:
+        """Return the top and the height of the largest space between the `taken_places`.
+
+        If this space is lower than `needed`, also use the room below the caption, or the room above the progress bar.
+        """
+        busy = self.taken_places(beside_nodes=beside_nodes)
         tops = accumulate([self.places.top + 20, *(end for _, end in busy)], max)
         bottoms = [*(start for start, _ in busy), self.places.bottom - 30]
         gaps = [(bottom - top, top) for top, bottom in zip(tops, bottoms, strict=True)]

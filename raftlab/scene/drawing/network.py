@@ -19,7 +19,20 @@ if TYPE_CHECKING:
 
 _WIDTH, _HEIGHT = 448, 270
 _TOPS: Final = (736, 210, 472)
-"""The map is at the lower left. If a bar or a client is there, it is at the upper left, or else in between."""
+"""A full map is at the lower left. If a bar or a client is there, it is at the upper left, or else in between."""
+_FLAT: Final = 196
+"""A map of this height fits between the bars of the first and the last of three rows. So these bars never move it."""
+
+
+def _place(layout: Layout) -> tuple[float, float] | None:
+    """Return the top and the height of the map, or None if the left side has no room."""
+    rows = layout.picture.rows
+    if len(rows) == 3 and rows[1].role == "follower" and layout.row_height >= _FLAT + 24:
+        top = round(layout.ys[1]) - 93
+        if all(end <= top or top + _FLAT <= start for start, end in layout.taken_places(beside_nodes=True)):
+            return top, _FLAT
+    free, room = layout.free_place(layout.places.bottom, beside_nodes=True)
+    return next(((it, _HEIGHT) for it in _TOPS if free <= it <= free + room - _HEIGHT), None)
 
 
 def draw_network(layout: Layout) -> list[Shape]:
@@ -27,17 +40,19 @@ def draw_network(layout: Layout) -> list[Shape]:
     picture, places, theme = layout.picture, layout.places, layout.theme
     if not picture.on_map or picture.is_asked or places.is_narrow or places.bar_width < _WIDTH:
         return []
-    free, room = layout.free_place(places.bottom, beside_nodes=True)
-    top = next((it for it in _TOPS if free <= it <= free + room - _HEIGHT), None)
-    if top is None:
+    if (place := _place(layout)) is None:
         return []
+    top, height = place
     ring = _ring(tuple(layout.rows), picture.on_map)
     turn = 0 if len(ring) % 2 else 0.5  # The ring is flat, so two nodes above each other would touch.
-    angles = {name: tau * (place - turn) / len(ring) for place, name in enumerate(ring)}
+    angles = {name: tau * (number - turn) / len(ring) for number, name in enumerate(ring)}
     high, low = max(map(cos, angles.values())), min(map(cos, angles.values()))
-    at = {name: (_WIDTH / 2 + 176 * sin(it), 92 + 134 * (high - cos(it)) / (high - low)) for name, it in angles.items()}
+    rise = height - 136
+    at = {
+        name: (_WIDTH / 2 + 176 * sin(it), 92 + rise * (high - cos(it)) / (high - low)) for name, it in angles.items()
+    }
     running = {row.name for row in picture.rows if row.status != "crashed"}
-    found: list[Shape] = [Box("ground", 1, 0, 0, _WIDTH, _HEIGHT, 20, theme.lane)]
+    found: list[Shape] = [Box("ground", 1, 0, 0, _WIDTH, height, 20, theme.lane)]
     found.append(draw_label("title", _WIDTH / 2, 38, tr("links that work"), 36, theme.ink))
     for a, b in (it for it in picture.on_map if {*it} <= running):
         found.append(Path(f"{a} {b}", 1, (*at[a], *at[b]), theme.ink, 20 if (a, b) in picture.repaired else 6))
