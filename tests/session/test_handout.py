@@ -97,7 +97,7 @@ def test_the_lists_of_voters_keep_away_from_the_lowest_bar(pages: list[Page]) ->
     texts = {it.text: it for it in pages[3].tiles[4][0].frame.still if isinstance(it, Text)}
 
     label, voters = texts["3 of 3 new voters confirmed"], texts["old list: n1 n2 n3"]
-    assert voters.y - label.y > 1.3 * voters.size
+    assert abs(voters.y - label.y) > 1.3 * voters.size
 
 
 @pytest.mark.parametrize("name", ["RequestVote", "AppendEntries", "Log Matching", "Leader Completeness"])

@@ -1595,6 +1595,16 @@ def test_a_membership_change_shows_both_lists(scene: int) -> None:
     assert {"old list: n1 n2 n3", "new list: n3 n4 n5"} <= {it.text for it in shapes if isinstance(it, Text)}
 
 
+@pytest.mark.parametrize("scene", [11, 12])
+def test_the_lists_of_voters_are_large_and_above_the_cluster(scene: int) -> None:
+    shapes = LectureDrawing(DARK).frame(acted(scene, 1, "").view()).still
+    texts = [it for it in shapes if isinstance(it, Text)]
+    lists = [it for it in texts if it.key.startswith("voters ")]
+
+    assert min(it.size for it in lists) >= 44
+    assert max(it.y for it in lists) < min(it.y - it.size for it in texts if it not in lists)
+
+
 def test_a_name_never_gets_the_brightness_of_its_node_while_the_node_fades() -> None:
     dark, light = (Text("n3 name", 1, 0, 0, "n3", 40, it) for it in (text_on_term(2), DARK.ink))
     assert {between([dark], [light], it / 10)[0] for it in range(11)} == {dark, light}

@@ -24,8 +24,6 @@ if TYPE_CHECKING:
 
 _BAR_STEP: Final = 118
 """The middles of two bars at the left are at least this far apart."""
-_ABOVE_LISTS: Final = 86
-"""If lists of voters are at the bottom, the middle of the lowest bar is at least this far above the bottom."""
 
 
 def draw_bars(layout: Layout) -> list[Shape]:
@@ -84,9 +82,6 @@ def _bars_at_left(layout: Layout) -> list[Shape]:
     order = sorted(range(len(bars)), key=lambda place: middles[place])
     for one, other in pairwise(order):
         middles[other] = max(middles[other], middles[one] + _BAR_STEP)
-    if layout.picture.voter_lists:  # The bars must stay above these lists.
-        for rank, place in enumerate(reversed(order)):
-            middles[place] = min(middles[place], layout.places.bottom - _ABOVE_LISTS - _BAR_STEP * rank)
     apart = min((abs(a - b) for a in middles for b in middles if a != b), default=400)
     is_tight = bool(layout.picture.client and (layout.picture.cuts or len(bars) > 1))
     height = 84.0 if apart >= 210 and not is_tight else 56.0

@@ -22,6 +22,7 @@ CLIENT_ROOM: Final = 170
 """A client or a bar needs this vertical distance from the next thing at the left of the nodes."""
 ENTRY_GAP: Final = 8
 _GROUP_ROOM: Final = 142
+_LISTS_ROOM: Final = 52
 _MEMORY_ROOM: Final = 120
 _MEMORY_LOG: Final = 600
 """The logs move this far to the left, and get this width, so that each node's memory fits behind them."""
@@ -63,6 +64,8 @@ class Layout:
             places = replace(_moved_left(places, _MEMORY_ROOM), column=min(places.column, _MEMORY_LOG / places.columns))
         elif self.groups:
             places = _moved_left(places, _GROUP_ROOM)
+        if self.groups and picture.voter_lists:  # These lists get a line above the rows. The entries must stay large.
+            places = replace(places, top=places.top + _LISTS_ROOM, bottom=places.bottom + 6)
         # A lecture has large entries. Wide entries are large too, and have their term at the left.
         self.has_large_entries = picture.has_large_entries and places.width == WIDTH
         self.has_wide_entries = self.has_large_entries and places.columns <= 2 and not self.groups

@@ -99,11 +99,11 @@ def _partition_lines(layout: Layout, bars: list[Shape]) -> list[Shape]:
 
 
 def _voter_lists(layout: Layout) -> list[Shape]:
-    """Write the old and the new list of voters at the lower left, beside the sold tickets."""
-    x, y = layout.places.margin, 995
+    """Write the old and the new list of voters above the rows. In a hall, heads hide the bottom of the screen."""
+    x, y, ink = layout.places.margin, layout.places.top - 84, layout.theme.ink
     return [
-        Text(f"voters {at}", 1, x + 325 * at, y, text, size_to_fit(text, 34, 305), layout.theme.ink)  # not translated
-        for at, text in enumerate(layout.picture.voter_lists if layout.groups else ())
+        Text(f"voters {at}", 1, x + 500 * at, y, it, size_to_fit(it, 46, 440), ink, bold=True)  # not translated
+        for at, it in enumerate(layout.picture.voter_lists if layout.groups else ())
     ]
 
 
