@@ -35,6 +35,8 @@ _PICTURE_SCALE: Final = 0.6
 _PICTURE_HEIGHT: Final = 490
 _CAPTION_HEIGHT: Final = 130
 """A handout's picture has no caption above it, so the picture moves up by this height."""
+_WITH_LISTS: Final = (112, 0.58)
+"""Lists of voters make a picture higher. So it moves up by only this height, and gets this scale."""
 _TEXT_X: Final = 1140
 _PAPER: Final = replace(LIGHT, ground="#FFFFFF")
 
@@ -128,7 +130,8 @@ def _handout_tiles(part: Part, number: int) -> Iterator[Tile]:
         nodes = Drawing(_PAPER).nodes(scene)
         top = 120 if heading else 0
         shapes = [*nodes.still, *nodes.moving, *draw_tickets(scene.after, _PAPER)]
-        picture = moved(shapes, -20, top - _CAPTION_HEIGHT, _PICTURE_SCALE)
+        lift, scale = _WITH_LISTS if scene.after.voter_lists else (_CAPTION_HEIGHT, _PICTURE_SCALE)
+        picture = moved(shapes, -20, top - lift, scale)
         caption = scene.reason if scene.sentence == part.rule else f"{scene.sentence} {scene.reason}"
         explanation = _paragraph(text or caption, _TEXT_X, top + 54)
         yield Tile(Frame(picture, [*heading, *explanation]), height=top + _PICTURE_HEIGHT)

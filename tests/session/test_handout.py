@@ -9,6 +9,7 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.content import data_path
+from raftlab.scene.places import WIDTH
 from raftlab.scene.shapes import Path, Text
 from raftlab.session.handout import DOTS_PER_MM, Page, handout_pages
 from raftlab.session.parts import lecture_parts
@@ -93,11 +94,12 @@ def test_no_crown_touches_a_partition_line(pages: list[Page]) -> None:
         assert min(ys["n3 crown"]) > ys["cut 2"][0] + 3
 
 
-def test_the_lists_of_voters_keep_away_from_the_lowest_bar(pages: list[Page]) -> None:
-    texts = {it.text: it for it in pages[3].tiles[4][0].frame.still if isinstance(it, Text)}
+def test_no_tile_cuts_off_the_lists_of_voters_or_the_tickets(pages: list[Page]) -> None:
+    for tile, _ in pages[3].tiles[2:5]:
+        texts = {it.key: it for it in tile.frame.still if isinstance(it, Text)}
 
-    label, voters = texts["3 of 3 new voters confirmed"], texts["old list: n1 n2 n3"]
-    assert abs(voters.y - label.y) > 1.3 * voters.size
+        assert texts["voters 0"].y > texts["voters 0"].size * 0.8
+        assert (texts["tickets"].y + 8) * tile.width / WIDTH < tile.height
 
 
 @pytest.mark.parametrize("name", ["RequestVote", "AppendEntries", "Log Matching", "Leader Completeness"])
