@@ -98,6 +98,16 @@ def test_a_client_is_not_done_before_the_beat_of_the_commit() -> None:
     assert show.players[0].show.beats[show.players[0].beat].kind == "entry.commit"
 
 
+def test_a_client_has_waited_until_the_time_on_the_clock_while_a_winner_counts_its_votes() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("exactly-once"), Progress(), "again"))
+
+    show.answer("2")
+
+    scene = show.players[0].scene()
+    assert (scene.sentence, scene.clock_times[1]) == ("n2 counts its votes.", "0.802")
+    assert "no answer for 481 ms" in words(show)
+
+
 async def test_a_table_stays_when_a_long_text_fills_a_small_screen() -> None:
     async with showing(lambda: LearnScreen(play("keys: [x]", "{propose: x=1}")), SMALL) as (app, pilot):
         await pilot.pause()

@@ -28,8 +28,10 @@ def position_on_screen(player: Player, first: int, *, has_timers: bool) -> int:
     if has_timers and beat.is_about("elect.start", "elect.again", "elect.two"):
         # The sentence says that a timer has run out, so the tables must show this moment.
         return max(before, _first_timeout(show.timeline, beat.position))
-    # Timers jump only once in a beat. In the first picture of a win, the winner is still a candidate.
-    if has_timers or beat.kind == "elect.win" or not (is_new_picture and show.moves(number)):
+    if beat.kind == "elect.win" and not has_timers:
+        # In the first picture of a win, the winner is still a candidate. But the clock shows the time of the win.
+        return max(before, beat.position - 1)
+    if has_timers or not (is_new_picture and show.moves(number)):  # Timers jump only once in a beat.
         return before
     start = show.first_of(number)
     if act.start.client and beat.is_about("client.", "read.ask"):
