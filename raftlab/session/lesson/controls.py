@@ -145,7 +145,7 @@ class LessonControls:
         if play.step.is_task and play.verdict is None:
             return None
         if play.passed and not self.has_failed:
-            return tr("next step") if play.index + 1 < play.steps else tr("finish the lesson")
+            return tr("next step") if play.index + 1 < play.steps else tr("leave the lesson")
         if play.step.plays_by_itself:
             return tr_as("a story", "watch")
         return tr("retry") if play.step.is_task else tr("check my answer")

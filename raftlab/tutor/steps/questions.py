@@ -143,7 +143,7 @@ class OrderStep(QuestionStep, frozen=True, kw_only=True):
         """Return the chosen sentences in the learner's order, and the others below them."""
         left = {str(number): f"**{number}**  {labels[name]}" for number, name in enumerate(self.parts, 1)}
         chosen = [left.pop(digit) for digit in typed]
-        rest = ["", tr("Type the number of the next sentence:"), *left.values()] if left else []
+        rest = ["", tr("Which comes next? Type its number:"), *left.values()] if left else []
         return [tr("Your order: {typed}{cursor}", typed=bold(" ".join(typed)), cursor=cursor), *chosen, *rest]
 
     def form_after_mistake(self, wrong: str, labels: Mapping[str, str], cursor: str) -> list[str]:
