@@ -340,12 +340,12 @@ def test_on_a_phone_the_picture_stays_in_view_above_the_explanation_of_an_answer
         "see which node wins",
         "n4 check first",
         "It refuses the message",
-        "I check entry 3",
+        "I send entry 4",
         "They must match, too",
     ):
         page.get_by_text(step).click()
         page.click("#enter")
-        if step != "I check entry 3":  # This answer has no animation.
+        if step != "I send entry 4":  # This answer has no animation.
             page.wait_for_selector("#go-on")
             page.keyboard.press("n")
         page.wait_for_selector(".verdict")
