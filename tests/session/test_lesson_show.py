@@ -898,6 +898,17 @@ def test_a_stop_before_a_failure_says_that_waiting_will_fail() -> None:
     assert controls.play.verdict.name == "without-it"
 
 
+def test_a_second_request_fails_the_task_of_the_shorter_log_before_the_election() -> None:
+    show = course_step("vote-rule", "shorter-wins")
+
+    for command in (Propose("y=4"), Propose("y=5"), Crash("n2"), Heal()):
+        show.do(command)
+        show.finish()
+
+    assert show.play.verdict is not None
+    assert show.play.verdict.name == "not-shorter"
+
+
 def test_without_a_majority_a_task_waits_before_the_next_election() -> None:
     show = LessonShow(LessonPlay(*open_lesson("vote-rule"), Progress(), "shorter-wins"))
 

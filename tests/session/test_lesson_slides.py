@@ -523,7 +523,7 @@ def test_the_many_keys_of_a_task_dont_hide_its_goal() -> None:
         ("a-real-outage", "the-line", "Goal:", "received a MsgAppResp message with higher term"),
         ("a-real-outage", "unknown", "Goal:", "slow fdatasync"),
         ("exactly-once", "exam-bob", "With this condition", "`x` would stay 6"),
-        ("vote-rule", "exam-early-election", "We go back to term 2", "only n1 has"),
+        ("vote-rule", "exam-early-election", "We go back to term 2", "only n2 has"),
         ("vote-rule", "exam-count-votes", "Nodes c and g", "longer"),
         ("etcd-from-zero", "why-alone", "At first", "`shop-2`"),
         ("etcd-from-zero", "member-add", "The answer is", "with the old list of voters"),
@@ -1677,7 +1677,7 @@ def test_a_handover_shows_the_new_leader_before_the_old_one_knows_it() -> None:
 def test_an_explanation_does_not_repeat_the_last_caption_of_its_table() -> None:
     slides = step_of("vote-rule", "why-it-is-safe").player.show.slides
 
-    assert sum("n3 loses the election" in it.title + it.sheet.sentence for it in slides) == 1
+    assert sum("n1 loses the election" in it.title + it.sheet.sentence for it in slides) == 1
 
 
 def test_the_first_notes_of_a_lesson_say_how_long_it_is() -> None:
