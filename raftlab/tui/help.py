@@ -89,7 +89,7 @@ def _symbols(of_screen: Iterable[tuple[str, str]], unused: list[str]) -> list[Li
         ("║", tr("paused")),
         ("?n3  2", tr("a node that asks for PreVotes")),
         ("┆n4  2┆", tr("a node that is not a voter")),
-        ("t3 x=5", tr("an entry from term 3. Tiny boxes show only 3")),
+        ("t3 x=5", tr("an entry. t3 (or only 3) means term 3")),
         ("x=6", tr("no number: same term as the entry before")),
         ("━━ ██ ──", tr("the steps of the animation. The thick one is on the screen")),
         (tr("filled"), tr("committed (the node might not know it yet)")),

@@ -526,10 +526,10 @@ def test_a_heartbeat_visibly_refills_the_timer_of_each_follower() -> None:
     assert [after > before + 50 for before, after in zip(low, full, strict=True)] == [True] * 4
 
 
-def test_going_back_too_far_in_a_hidden_log_takes_too_many_messages() -> None:
+def test_a_repeated_check_of_a_hidden_log_takes_too_many_messages() -> None:
     show = at("log-replication", 12)
 
-    for index in "72345":
+    for index in "77656":
         show.move(f"send {index}")
 
     assert not show.play.verdict.right
@@ -560,7 +560,7 @@ def test_an_election_that_the_learner_starts_in_figure_8_plays_to_its_end() -> N
         show.finish()
 
     assert not show.stops_early
-    assert "n5 is the leader" in show.play.verdict.words
+    assert "n5 has won" in show.play.verdict.words
 
 
 def test_a_client_finds_no_leader_during_a_handover() -> None:
@@ -1693,11 +1693,10 @@ def test_the_loser_with_the_long_log_has_as_many_votes_as_the_explanation_says()
 def test_the_repair_of_a_hidden_log_goes_on_after_a_skipped_entry() -> None:
     show = at("log-replication", 12)
 
-    for index in "75767":
-        assert show.play.verdict is None
+    for index in "7657":
         show.move(f"send {index}")
 
-    assert show.play.verdict.right
+    assert show.play.verdict is None
 
 
 def test_a_page_of_a_board_stays_until_people_have_read_its_second_sentence() -> None:

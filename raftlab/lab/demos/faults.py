@@ -33,7 +33,7 @@ def majority(cluster: EtcdCluster) -> Generator[str]:
     expect(not is_written)
     yield tr(
         "{follower} crashes. The client sends `shop=4`, and stops waiting after 2 s. **Without a majority, etcd can't "
-        "commit.** Unlike in the lesson, the lonely leader soon becomes a follower.",
+        "commit.** Unlike in the lesson, the lonely leader soon stops leading.",
         follower=follower.name,
     )
     for node in cluster.nodes.values():

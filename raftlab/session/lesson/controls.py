@@ -180,7 +180,10 @@ class LessonControls:
         if not self.show.learners_turn:
             return ""
         if self.show.stops_early and self.show.will_fail:
-            return tr("It is still your turn. Act now. If you press `space` first, it will be too late.")
+            return tr(
+                "It is still your turn. Act now if you can. If you press `space` first, it will be too late, and you "
+                "will see why."
+            )
         if self.show.stops_early:
             return tr("It is still your turn. Time goes on only when you act or press `space`.")
         return self.wanted_test or tr("It is your turn. The simulation waits until you act or press `space`.")
