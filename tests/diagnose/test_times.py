@@ -51,7 +51,7 @@ def test_a_stopped_node_with_a_good_certificate_is_started_first() -> None:
 
     assert main.headline == "n2's peer certificate or its CA expired on 2026-12-29 at 07:45:11 UTC."
     assert main.do_first[0].text == "Start n3 with its old data."
-    assert "n3 gets a signal and begins to shut down." in [it.text for it in main.steps]
+    assert "n3 gets a signal, and starts to shut down." in [it.text for it in main.steps]
     assert not any(it.is_fallback for it in main.do_first)
     assert [it.kind for it in others] == ["stopped"]
 

@@ -1032,7 +1032,7 @@ shutdown-hangs:
     - "{node} got the signal at {time}, and its process still ran {shutdown} later. {node} restarted at {back.time}."
     - "{node} got the signal at {time}, and its process still ran {shutdown} later."
   steps:
-    first: "{node} gets a signal and begins to shut down."
+    first: "{node} gets a signal, and starts to shut down."
     still_logs: "{node} still runs, and ignores a vote request from {still_logs.peer}."
     back: *restarts
 all-ended:
@@ -1319,7 +1319,7 @@ stopped:
     - "{node} got the signal at {time}. The files show no successful restart in the next {length}."
     - "The files show no successful restart of {node} after {time}."
   steps:
-    first: "{node} gets a signal and begins to shut down."
+    first: "{node} gets a signal, and starts to shut down."
     handover: "{node} tries to transfer its leadership to {handover.peer}."
     new_leader: *leads
     next_leader: "{next_leader} leads term {next_leader.term}."
@@ -1336,7 +1336,7 @@ rolling-restart:  # Other kinds become this kind: see their `merges_into`.
   steps:
     first: "{first} gets a signal. It shuts down, and then restarts."
     second: "{second} gets a signal. It shuts down, and then restarts."
-    last: "{last} gets a signal and begins to shut down."
+    last: "{last} gets a signal, and starts to shut down."
     back: [*seems-to-run, "{back} restarts."]
 
 # -- the network and elections -----------------------------------------------------------------------------------
@@ -1579,7 +1579,7 @@ new-voter-missing:
       - "{?new_id}A new voter gets the ID {new_voter}. From now on, it counts for the majority, even if it isn't running."
       - "{new_voter} becomes a voter. From now on, it counts for the majority, even if it isn't running."
     lost_majority: ["{node} steps down: it reaches at most {reached} of the {size} voters, including itself.", *gives-up]
-    voter_signal: "{voter_signal} gets a signal and begins to shut down."
+    voter_signal: "{voter_signal} gets a signal, and starts to shut down."
     last_node: *last-stop
     nearby_restart: "{nearby_restart} restarts."
     failed: *connection-fails
