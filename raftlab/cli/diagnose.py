@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 import shutil
 import sys
 from collections.abc import Iterator
@@ -17,7 +18,7 @@ from raftlab.cli.output import json_time, open_to_read, print_json, say
 from raftlab.core.errors import SeveralClustersError, TraceError
 from raftlab.core.widths import wrap
 from raftlab.language import listed, sentences, shown, tr
-lazy from raftlab.diagnose import Finding, as_markdown, as_text, diagnose, diagnose_clusters
+lazy from raftlab.diagnose import Diagnosis, Finding, as_markdown, as_text, diagnose, diagnose_clusters
 lazy from raftlab.diagnose.playbook import Action
 lazy from raftlab.diagnose.rendering import with_short_rebuild
 lazy from raftlab.importers.imported import skipped_lines
@@ -72,6 +73,9 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
         opened = next(iter(clusters.values()))
         found = diagnose_clusters({name: it.timeline for name, it in clusters.items()})
     header = opened.timeline.header
+    run = SavedResults().add_to(Run(traces[0])) if header.is_own_raft else None
+    if run and run.abort and found.is_broken and len(traces) == 1 and not run.read(*traces).first:
+        found = Diagnosis(None, tr("raftlab finds no broken rule in this recording."))  # See `Answer.after_abort`.
     if header.is_own_raft and not found.findings and (used := _used_lines(opened)):
         found = replace(found, headline=f"{found.headline}\n\n{used}")
     if form == "text" and not all_steps:
@@ -82,22 +86,25 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
     else:
         width = min(120, max(60, shutil.get_terminal_size((120, 24)).columns))
         text = as_markdown(found) if form == "markdown" else as_text(found, width)
-        if form == "text" and header.is_own_raft and not found.is_broken:
-            say(*_for_own_raft(text, width, traces[0]))
+        if form == "text" and run and not found.is_broken:
+            say(*_for_own_raft(text, width, run, traces[0]))
         else:
             say(*text.split("\n"))
     if found.is_broken:
         sys.exit(1)
 
 
-def _for_own_raft(text: str, width: int, file: str) -> Iterator[str]:
-    """Yield the wrapped lines of an answer without a broken rule. An abort comes first, if `raftlab check` saved it."""
-    abort = SavedResults().add_to(Run(file)).abort
-    if abort and abort.place:
+def _for_own_raft(text: str, width: int, run: Run, file: str) -> Iterator[str]:
+    """Yield the wrapped lines of an answer without a broken rule. Add the test's saved result, if there is one."""
+    if (abort := run.abort) and abort.place:
         warning = tr(
             "Look at this error first. It ends the recording early, so other advice can point to correct code."
         )
         text = f"{sentences(abort.sentence(), warning)}\n\n{text}"
+    elif run.result_sentence:
+        text = f"{text.rstrip()}\n\n{run.result_sentence}"
+        if run.failed:
+            text += "\n" + tr("To see the test's output: {command}", command=shlex.join(["raftlab", "check", file]))
     else:
         more = tr(
             "A recording doesn't show why your test ends. If an exception or a panic ends it, look at that error "

@@ -24,7 +24,7 @@ from raftlab.language import sentences, shown, tr
 from raftlab.own_raft.advice import Advice, advice_for
 from raftlab.own_raft.elections import NO_ELECTION_ADVICE
 from raftlab.own_raft.facts import Facts, Table, conflict
-from raftlab.own_raft.notes import notes_on, only_lacks_leader
+from raftlab.own_raft.notes import NO_LEADER, notes_on, only_lacks_leader
 from raftlab.own_raft.paragraph import Paragraph
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
@@ -87,12 +87,13 @@ class Answer(Struct, frozen=True):
         return self.broken[0] if self.broken else None
 
     def after_abort(self) -> Answer:
-        """Return the answer without its only broken rule, if the test's abort can explain this rule.
+        """Return the answer without the problems that the test's abort can explain: no leader, or an unsaved change.
 
         A panic can come between a change and its save. Then `defer Unlock()` records the change as unsaved.
         This breaks no rule, because the node never answers.
         """
-        return replace(self, broken=()) if [it.may_be_unfinished for it in self.broken] == [True] else self
+        broken = () if [it.may_be_unfinished for it in self.broken] == [True] else self.broken
+        return replace(self, broken=broken, notes=tuple(it for it in self.notes if not it.text.startswith(NO_LEADER)))
 
     def paragraphs(
         self, *, with_facts: bool, has_failed: bool | None = False

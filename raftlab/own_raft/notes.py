@@ -82,9 +82,8 @@ def notes_on(recording: Recording, trace: Imported) -> Iterator[str | Paragraph]
             "If a name is wrong, correct it: `raftlab guide own-raft` shows the right names.",
             fields=listed(f"`{it}`" for it in unknown[:_MOST_FIELDS]),
         )
-    back_at_zero = {it.node for it in recording.states if it.term == 0 and it.previous.term > 0 and not it.dead}
     starts_early = any(early_recorder(it, recording) for it in recording.verdict.violations[:1])
-    if 2 * len(back_at_zero) > len(recording.nodes) and not starts_early:
+    if _looks_like_next_test(recording) and not starts_early:
         yield tr(
             "Most nodes go back to term 0. If the file has several tests, use `--test` to give each test its own file."
         )
@@ -128,6 +127,19 @@ def notes_on(recording: Recording, trace: Imported) -> Iterator[str | Paragraph]
                 "The recording has snapshots, but not the field `before`. So raftlab can't check a snapshot's term. "
                 "Record the term of the snapshot's last entry in `before`."
             )
+
+
+def _looks_like_next_test(recording: Recording) -> bool:
+    """Return whether most nodes are back in term 0 at the same time, and have no entries."""
+    back_at_zero: set[str] = set()
+    for state in (it for it in recording.states if not it.dead):
+        if state.term or state.log.last_term:
+            back_at_zero.discard(state.node)
+        elif state.previous.term:
+            back_at_zero.add(state.node)
+        if 2 * len(back_at_zero) > len(recording.nodes):
+            return True
+    return False
 
 
 def only_lacks_leader(recording: Recording, trace: Imported) -> bool:

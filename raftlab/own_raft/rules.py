@@ -390,7 +390,7 @@ def _wrong_copy(broken: InvariantBroken, events: Sequence[Event]) -> str:
     if not copies or copies[0][1].index <= broken.index:
         return ""
     return tr(
-        "{node} has stored `{command}` as entry {index}. The first entry in a request must be the leader's "
+        "Earlier, {node} stored `{command}` as entry {index}. The first entry in a request must be the leader's "
         "entry `prevLogIndex + 1`. The follower must store it at that index, too.",
         node=copies[0][0],
         command=cut(copies[0][1].text, _COMMAND_WIDTH),

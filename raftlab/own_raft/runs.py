@@ -31,6 +31,11 @@ RECORDING, OUTPUT, PORCUPINE = ".jsonl", ".txt", ".porcupine.html"
 RESULTS, RUNNING = "raftlab-results.json", "raftlab-is-running"
 _ENDINGS: Final = (RECORDING, OUTPUT, PORCUPINE)
 _SEARCHED_BYTES: Final = 1_000_000
+_RESULT_TEXTS: Final = {
+    "passed": tr("The test {test} has passed in this run."),
+    "failed": tr("The test {test} has failed in this run."),
+    "timeout": tr("{test} didn't end in time. Look for a deadlock, or give the test more time with --timeout."),
+}
 
 
 class Run(Struct):
@@ -67,6 +72,11 @@ class Run(Struct):
     def failed(self) -> bool:
         """Return whether the test itself failed or ran out of time."""
         return self.result in ("failed", "timeout")
+
+    @property
+    def result_sentence(self) -> str:
+        """Return how the test has ended. Return "" if the test is skipped, or if its result is unknown."""
+        return _RESULT_TEXTS.get(self.result, "").format(test=self.test)
 
     @property
     def needs_facts(self) -> bool:
@@ -288,6 +298,8 @@ def unbroken_words(runs: list[Run]) -> str:
     checked, ran = sum(it.answer is not None for it in runs), sum(it.result not in ("", "skipped") for it in runs)
     if 0 < checked < ran:
         return tr("no rule broken, but no recording in {count} of {total} runs", count=ran - checked, total=ran)
+    if checked and (exception := next((it.abort.exception for it in runs if it.abort), "")):
+        return tr("no rule broken, but a run stops with {exception}", exception=exception)
     if checked > 1:
         return tr("no rule broken in {count} runs", count=checked)
     return tr("no rule broken") if checked else tr("no recording")

@@ -782,6 +782,16 @@ def test_an_exception_in_the_raft_replaces_the_hint_about_a_follower(output: str
     assert ("`nextIndex`" in text) == (file == "test_raft.py")
 
 
+def test_an_exception_in_the_raft_replaces_the_advice_about_elections() -> None:
+    Path("run").write_text(recording("a term=1 role=candidate vote=a"))
+
+    text = raftlab("check -o out --test A -- sh -c", 'cp run "$RAFTLAB"; echo raft.py:9: KeyError; false {}').stdout
+
+    for report in (text, raftlab("check out/A.1.jsonl").stdout):
+        assert "no rule broken, but a run stops with KeyError" in report
+        assert "leader" not in report
+
+
 @pytest.mark.parametrize(
     ("files", "stops"),
     [("sim raft sim", True), ("raft sim", False), ("sim cases sim", False), ("sim test_raft sim", False)],

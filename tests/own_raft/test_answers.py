@@ -47,6 +47,7 @@ def test_check_shows_both_votes(path):
     assert text.exit_code == 1
     for part in ("a votes twice in term 1.", "run.jsonl:4", "run.jsonl:6", "second vote.\n\nLook", "raftlab debug"):
         assert part in text.stdout
+    assert "Each row shows the votes for one candidate in term 1:" in text.stdout
     assert document["broken"] == [
         {"invariant": "Vote Once", "event": 12, "line": 6, "text": "a votes twice in term 1."}
     ]
@@ -1914,7 +1915,7 @@ def test_a_command_at_too_low_an_index_points_to_the_leaders_request(path):
     rule = check(path).first.rule
 
     assert "sends" in rule.look_at
-    assert "a has stored `y` as entry 2" in rule.advice
+    assert "Earlier, a stored `y` as entry 2" in rule.advice
     assert rule.otherwise[-1].endswith("the bug is elsewhere. Look at the code that answers AppendEntries.")
 
 

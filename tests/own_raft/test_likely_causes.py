@@ -12,7 +12,7 @@ from raftlab.own_raft.results import write_results
 from raftlab.own_raft.runs import Run
 from raftlab.session import open_traces
 from raftlab.tui.debug import details
-from tests.own_raft.lines import AGAIN, ELECTED, EMPTY, STORED, UNREST, recording
+from tests.own_raft.lines import AGAIN, ELECTED, EMPTY, SECOND, STORED, UNREST, recording
 from tests.own_raft.paragraphs import notes_of
 
 
@@ -391,6 +391,63 @@ def test_the_diagnosis_begins_with_the_exception_that_has_ended_this_recording(p
 
     assert text.startswith("The test stops with `IndexError` at raft.py:41. Look at this error first") != has_changed
     assert ("YOUR_TEST_COMMAND" in text) == has_changed
+
+
+@pytest.mark.parametrize("result", ["failed", "passed"])
+def test_the_diagnosis_ends_with_the_saved_result_of_the_test(path, result):
+    path.write_text(recording(UNREST))
+    write_results([Run("basic", check(path), result=result, stem=str(path.with_suffix("")))], path.parent)
+
+    text = said(path, UNREST, "diagnose")
+
+    assert f"The test basic has {result} in this run." in text
+    assert (f"raftlab check {path}" in text) == (result == "failed")
+    assert "YOUR_TEST_COMMAND" not in text
+
+
+@pytest.mark.parametrize("has_abort", [False, True])
+def test_the_diagnosis_reports_no_missing_save_that_a_panic_can_explain(path, has_abort):
+    path.write_text(recording(f"{STORED}; c term=1; c log=1 unsaved=true"))
+    abort = Abort("raft.go:41", False) if has_abort else None
+    write_results([Run("basic", result="failed", stem=str(path.with_suffix("")), abort=abort)], path.parent)
+
+    result = CliRunner().invoke(main, ["diagnose", str(path)])
+
+    assert result.stdout.startswith("The test panics at raft.go:41.") == has_abort
+    assert ("Saved Before Seen" in result.stdout) == bool(result.exit_code) != has_abort
+
+
+@pytest.mark.parametrize(
+    ("restored", "proofs"),
+    [
+        ('[[1, 1, "y"], [2, 1, "z"]]', ["a has `x` as entry 1.", "a restarts with `y` as entry 1."]),
+        ('[[1, 1, "x"], [2, 1, "y"]]', None),  # A leader can lose its newest entry.
+        ('[[1, 1, "Put x"], [2, 1, "Put y"]]', None),  # The disk can give a command another form.
+    ],
+)
+def test_a_restart_with_moved_entries_breaks_persistent_state_first(path, restored, proofs):
+    lines = recording(f"{ELECTED}; a log=11; a log=111; a down=true; a boot=1 down=false role=follower log=11")
+    *before, restart = lines.splitlines(keepends=True)
+    before = "".join(before).replace('[2, 1, "x"]', '[2, 1, "y"]').replace('[3, 1, "x"]', '[3, 1, "z"]')
+    path.write_text(before + restart.replace('[[1, 1, "x"], [2, 1, "x"]]', restored))
+
+    first = check(path).first
+
+    assert ([it.text for it in first.steps] if first and first.invariant == "Persistent State" else None) == proofs
+
+
+def test_the_proof_of_a_replaced_entry_names_both_terms(path):
+    text = said(path, f"{SECOND}; b log=12; b down=true; b boot=1 down=false role=follower log=2")
+
+    assert "b has entry 1 from term 1." in text
+    assert "b restarts with another entry 1, from term 2." in text
+
+
+@pytest.mark.parametrize(("between", "is_new_test"), [("", True), ("; a term=1", False), ("log=1", False)])
+def test_only_empty_nodes_that_are_in_term_0_together_look_like_another_test(path, between, is_new_test):
+    text = said(path, f"{ELECTED}; c term=1; a {EMPTY} {between}; b {EMPTY}")
+
+    assert ("If the file has several tests" in text) == is_new_test
 
 
 @pytest.mark.parametrize("command", ["check", "diagnose"])

@@ -121,8 +121,7 @@ def _save_runs(runs: list[Run], folder: Path | None, scratch: str, cleanup: Exit
 def print_failure(run: Run) -> None:
     """Print a part of a failed test's output, and advice after a timeout or a panic in the recorder."""
     if run.result == "timeout":
-        advice = tr("{test} didn't end in time. Look for a deadlock, or give the test more time with --timeout.")
-        say(*wrapped(advice.format(test=run.test)), "")
+        say(*wrapped(run.result_sentence), "")
     if run.output:
         say(
             tr("From the output in {file}:", file=run.stem + OUTPUT), *(f"  {it}" for it in run.output.splitlines()), ""

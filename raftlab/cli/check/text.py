@@ -113,6 +113,7 @@ def _print_votes(finding: Finding, size: int) -> None:
     """Draw the votes of two candidates as bars. One node has voted twice, and its second vote is red."""
     voter, need, width = finding.steps[-1].node, majority(size), 8 if size <= 3 else 6
     empty = [styled(f"{it[0]}{it[1] * (width - 2)}{it[2]}", dim=True) for it in ("┌─┐", "│ │", "└─┘")]
+    _paragraph(tr("Each row shows the votes for one candidate in term {term}:", term=finding.steps[-1].term), indent=2)
     say_styled(" " * (need * (width + 1) - 2) + styled(tr("majority"), dim=True))
     for row, (candidate, voters) in enumerate(finding.votes.items()):
         places = [empty] * size

@@ -35,11 +35,6 @@ from raftlab.web.stage import Stage
 
 _LEAST_LINES_FOR_PROGRESS: Final = 5_000
 _MOST_ERRORS: Final = 3
-_RESULT_TEXTS: Final = {
-    "passed": tr("The test {test} has passed in this run."),
-    "failed": tr("The test {test} has failed in this run."),
-    "timeout": tr("{test} didn't end in time. Look for a deadlock, or give the test more time with --timeout."),
-}
 
 
 def open_page(browser: Browser, address: Address) -> Page:
@@ -268,9 +263,9 @@ def _test_result(run: Run, folder: Path) -> Child:
     """Return how the test has ended. Add its saved output after an abort, or after a failure without a broken rule."""
     if run.result_error:  # The reader doesn't know the folder in which the browser keeps the files.
         return tag("p.remarks", marked(screen_text(run.result_error.replace(f"{folder}/", ""))))
-    if run.result not in _RESULT_TEXTS:
+    if not run.result_sentence:
         return None
-    text = sentences(_RESULT_TEXTS[run.result].format(test=run.test), run.abort.sentence() if run.abort else "")
+    text = sentences(run.result_sentence, run.abort.sentence() if run.abort else "")
     shows_output = run.abort or (run.failed and not run.first)
     output = "\n".join(map(screen_text, run.output.expandtabs(4).splitlines())) if shows_output else ""
     return tag("div.test-result", tag("b", screen_text(text)), tag("pre", output) if output else None)

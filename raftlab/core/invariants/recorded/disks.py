@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.invariants.recorded.findings import Assumption, Findings
+from raftlab.core.invariants.recorded.logs import commands_differ
 from raftlab.core.invariants.recorded.proofs import Proof, in_term, proof
 from raftlab.core.model import CANDIDATE, LEADER
 from raftlab.language import stored
@@ -149,7 +150,14 @@ class Disks:
         text = state.fill_in(stored("{node} loses entry {index} when it restarts."), index=index)
         before = proof(state.previous, "last", stored("{node} has entry {index}."), index=index)
         now = proof(state, "last", stored("{node} restarts without this entry."))
-        if other := state.log.entry(index):
+        old, other = state.previous, state.log.entry(index)
+        if other and (entry := old.log.entry(index)) and entry.term == other.term:
+            before = proof(old, "last", stored("{node} has `{text}` as entry {index}."), index=index, text=entry.text)
+            words = stored("{node} restarts with `{text}` as entry {index}.")
+            now = proof(state, "log", words, index=index, text=other.text)
+        elif other:
+            words = stored("{node} has entry {index} from term {term}.")
+            before = proof(old, "last", words, index=index, term=old.log.term_at(index))
             words = stored("{node} restarts with another entry {index}, from term {other}.")
             now = proof(state, "last", words, index=index, other=other.term)
         self._found.add("Persistent State", text, before, now, needs=needs, index=index)
@@ -163,7 +171,18 @@ def _lost_states(restart: State) -> list[State] | None:
             return None
         lost.append(state)
         state = state.previous
-    return lost
+    return None if _has_moved_entry(restart, state) else lost
+
+
+def _has_moved_entry(restart: State, earlier: State) -> bool:
+    """Return whether a node restarts with one of its old entries at an index where `earlier` has another entry.
+
+    A new text alone proves nothing, because a command can have another form after it comes from the disk.
+    """
+    if not restart.added or not (old := earlier.log.entry((new := restart.added[0]).index)):
+        return False
+    differs = old.term != new.term or commands_differ(old.text, new.text)
+    return differs and any((it.term, it.text) == (new.term, new.text) for it in restart.previous.log)
 
 
 def _saved(state: State) -> tuple[object, ...]:
