@@ -133,7 +133,9 @@ def print_missing_keys(other: Path, now: Path, undo: bool) -> None:
     added = len(changes) - doubts
     say_note(tr("keys to add: {added}. Keys that need your decision: {comments}", added=added, comments=doubts))
     if added and (undo or cluster.compacted > theirs.revision):
-        say_note(tr("these commands can bring back keys that clients have deleted. Remove each command that you don't want"))
+        say_note(
+            tr("these commands can bring back keys that clients have deleted. Remove each command that you don't want")
+        )
     if left_out := [f"`{printable(it)}`" for it in different if it not in wanted]:
         text = tr_count(
             "raftlab left out {count} key that the cluster has deleted or changed later: {keys}. "

@@ -188,7 +188,8 @@ def _quiet_majority(known: Evidence) -> str:
     """Say why a leader seems to lead, although its last line is long before the end of the files."""
     last_us = known.history.last_us.get(known.ending.leader, known.history.end_us)
     text = tr(
-        "{leader} logs nothing about its role after {time}. A healthy leader is often silent, so the files can't show whether it hangs."
+        "{leader} logs nothing about its role after {time}. "
+        "A healthy leader is often silent, so the files can't show whether it hangs."
     )
     # A follower ignores vote requests only while it hears the leader.
     refusals = (known.history.last("refused-lease", it) for it in known.ending.support.majority)

@@ -50,7 +50,9 @@ def side_facts(known: Evidence, findings: Sequence[Finding]) -> str:
         return ""
     is_known = any(it.kind in kinds_with("removal") for it in findings)
     removed = set() if is_known else {it for it in history.gone() if not has_returned(history, it)}
-    removal = fill(tr("The files also show that {nodes} <nodes:was|were> removed from the cluster."), {"nodes": sorted(removed)})
+    removal = fill(
+        tr("The files also show that {nodes} <nodes:was|were> removed from the cluster."), {"nodes": sorted(removed)}
+    )
     if len(removed) == 1 and any(removed == {*it.membership.new_voter} for it in known.outcomes):
         removal = fill(tr("The new node, {node}, was removed from the cluster."), {"node": min(removed)})
     named = {*history.files, *(node for it in findings for node in it.nodes)}

@@ -87,7 +87,10 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
 @pytest.mark.parametrize(
     ("folder", "right", "wrong"),
     [
-        ("large-packets-lost", "first: Test the connection from n3 to n1", "paused"),
+        ("large-packets-lost", "first: Test whether large packets reach n1", "paused"),
+        ("large-packets-lost", "Now it asks for votes again", "has a leader again"),
+        ("link-goes-up-and-down", "Perhaps its link was down in both directions", "large packets"),
+        ("wrong-address-in-certificate", "can't correct a wrong address", "run `kubeadm certs renew all`"),
         ("new-ip-34", "etcdctl member update", "can't tell whether the cause"),
         ("pause-then-new-ip-34", "Also found: n1 was probably paused", "Also found: n3 listened"),
         ("leader-hangs-in-shutdown", "first: If n3's process still runs, end it", "n3 is down"),

@@ -199,7 +199,7 @@ def test_a_second_start_is_a_crash_and_a_restart_and_forgets_the_vote(tmp_path: 
     assert (node.status, node.current_term, node.voted_for) == (UP, 1, UNKNOWN)
     assert (node.commit_index, node.log.last_index, node.log.last_term) == (7, 9, 1)
     assert node.last_applied is UNKNOWN
-    assert "at an unknown earlier time" in describe(imported.events[-4])
+    assert "at an unknown time" in describe(imported.events[-4])
 
 
 def test_what_the_start_printed_is_known_no_longer_once_there_is_a_leader(tmp_path: Path) -> None:

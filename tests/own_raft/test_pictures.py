@@ -89,9 +89,7 @@ def test_a_node_outside_the_proof_stays_crashed(tmp_path):
     assert Moments(timeline).scene(position, "", cluster=cluster).after.row("b").status == "crashed"
 
 
-@pytest.mark.parametrize(
-    ("last", "words"), [({"boot": 2}, "unknown earlier time"), ({"boot": 1, "down": True}, "crashes")]
-)
+@pytest.mark.parametrize(("last", "words"), [({"boot": 2}, "unknown time"), ({"boot": 1, "down": True}, "crashes")])
 def test_a_crash_has_a_time_only_if_the_recording_shows_it(last, words, tmp_path):
     timeline = opened(tmp_path, {"boot": 1}, last)
     (crash,) = timeline.postings("NodeCrashed")

@@ -41,7 +41,16 @@ def find_ignored_requests(case: Case) -> bool:
     if search := history.period("search", case.node, case.start_us + MOMENT):
         case.marks |= search.marks
         case.start_us = search.at_us
+        _add_later_searches(case, search)
     return True
+
+
+def _add_later_searches(case: Case, first: Sign) -> None:
+    """If the node loses its leader again during the case, only the end of its last search counts as its return."""
+    if first.is_back and (later := case.history.all("search", case.node, first.end_us, case.end_us)):
+        del case.marks["back"]
+        case.mark("back", later[-1].marks.get("back"))
+        case.mark("asks_again", later[0].marks.get("first_try"))
 
 
 def add_late_requests(case: Case) -> None:

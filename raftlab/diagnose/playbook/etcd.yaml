@@ -384,7 +384,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            Here, OLD_DIR is a list of the old directories of all nodes, such as `dir1 dir2 dir3`. Include damaged directories, too. If a node has run with several directories, use the oldest one first. Then repeat this step with each newer one.
+            Here, OLD_DIR is a list of old directories, one for each node: `dir1 dir2 dir3`. Include damaged directories, too. Does a node have several old directories? Then do this step once for each of them, and begin with the oldest.
             Here, DB is the file from which you have restored.
             Read the notes that raftlab prints: the script can skip confirmed writes. For Kubernetes, skip this step: raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
@@ -958,7 +958,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - <<: *restore-forced
       text: "{?only_one}{?!old_side}{?!empty}{?old_needs_node}Make sure that {node} runs and still has your keys. Save one snapshot of {node} with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
     - <<: *put-keys
-      text: "{?only_one}{?!old_side}{?!empty}You have saved the data of the cluster that you gave up. Use it as OTHER_DATA. Copy the keys that the repaired cluster lacks."
+      text: "{?only_one}{?!old_side}{?!empty}You have saved the data of the cluster that you gave up. From this data, copy the keys that the repaired cluster lacks. In the command, this data is OTHER_DATA."
     - text: "{?only_one}{?!old_side}Don't rebuild the cluster from {node}: it started without data at {empty.time}. If {node} is running, stop it. If the other nodes are down, start them with their data."
       reason: "If {node}'s earlier data still exists, keep a copy of it. Perhaps it has changes that the other nodes don't have."
     - text: "{?only_one}{?!old_side}{?empty}When the other nodes have a leader, remove {node} from their cluster. Then add {node} again. Don't use `--force-new-cluster` when you start {node}."
@@ -1014,7 +1014,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - &replace-certificate
       text: "{?unlisted}If a certificate is wrong or has expired, replace it and restart its node."
       stops: [voters]
-      reason: If you use kubeadm, run `kubeadm certs renew all`.
+      reason: With kubeadm, `kubeadm certs renew all` renews expired certificates. But this command can't correct a wrong address in a certificate.
     - {<<: *replace-certificate, text: "{?!unlisted}If you aren't changing the CA, replace each wrong certificate and restart its node."}
     - text: "{?!unlisted}This step is only for a change of the CA. Does a cut-off node already use a certificate from the new CA? If its old certificate is still valid, give the node this certificate and its key again. Return to the new certificate after the next step."
     - text: "{?!unlisted}If you are changing the CA, put the old CA and the new CA into the CA file of every node. When all nodes are running, restart them one by one. Begin with the nodes that are cut off, and restart the leader last. After each restart, wait until this node is healthy. If it runs but is still unhealthy after 30 s, go on."

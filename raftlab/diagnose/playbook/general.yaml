@@ -141,8 +141,13 @@ advice:
   one-way-network:
     - text: "{?has_recovered}Look for changes of the firewall or the network at {time} or shortly before."
     - {text: "{?late}Check whether {node}'s network link goes up and down.", command: "journalctl -t kernel | grep -i link", reason: "Run this command on the machine of {node}. Also check its cable and its switch."}
-    - {text: "Test the connection from {leader} to {node}.", command: *connect, reason: "Run this command on the machine of {leader}. Also check the routes and the firewall. `nc` sends only small packets. To test large packets (the MTU), run `ping -M do -s 1472` with the same address."}
-    - {text: "{?!leader}Test the connection from the leader to {node}.", command: *connect, reason: "Run this command on the leader. Also check the leader's routes and firewall. `nc` sends only small packets. To test large packets (the MTU), run `ping -M do -s 1472` with the same address."}
+    - &large-packets
+      text: "{?asks_again}{?!late}Test whether large packets reach {node}."
+      command: ping -M do -s 1472 ADDRESS
+      reason: "ADDRESS is {node}'s IP address. Run this command on the machine of the leader. It tests an MTU (largest packet size) of 1500 bytes. With a wrong MTU, small messages arrive, but large ones don't."
+    - {text: "Test the connection from {leader} to {node}.", command: *connect, reason: "Run this command on the machine of {leader}. Also check the routes and the firewall."}
+    - {text: "{?!leader}Test the connection from the leader to {node}.", command: *connect, reason: "Run this command on the leader. Also check the leader's routes and firewall."}
+    - {<<: *large-packets, text: "{?!asks_again}{?!late}If `nc` can connect, test whether large packets reach {node}."}
     - text: "Also give raftlab the log <missing_files:file|files> of {missing_files}. Perhaps <missing_files:it shows|they show> another cause."
   returning-node:
     - why-higher-term
@@ -227,8 +232,8 @@ advice:
       risk: "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
   leader-lost:
     - text: "{?log_is_missing}Also give raftlab the log file of {node}."
-    - {text: "{?still_slow}Send the clients to the other nodes. Then check {node}'s disk and its network.", command: iostat -x 1 5; dmesg | tail; sar -n DEV 1 5, reason: "raftlab doesn't know the cause. But a hanging disk or an overloaded network can delay both heartbeats and requests."}
-    - text: "Check {node}'s network, CPU and disk at {time} and shortly before."
+    - {text: "{?still_slow}Send the clients to the other nodes. Then check {node}'s disk, network and CPU, from shortly before {time} on.", command: iostat -x 1 5; dmesg | tail; sar -n DEV 1 5, reason: "raftlab doesn't know the cause. But a hanging disk or an overloaded network can delay both heartbeats and requests."}
+    - text: "{?!still_slow}Check {node}'s network, CPU and disk at {time} and shortly before."
     - text: "{?lost_majority}Check the other nodes, too: {node} got too few answers from them."
   not-a-member: [{text: "If {node} was removed on purpose, stop its process."}]
   many-groups: [{text: "Find out which node led these groups before, and check that node."}]

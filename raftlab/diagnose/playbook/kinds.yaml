@@ -395,7 +395,7 @@ restored-differently:
   when: [find_different_restores]
   headline: "{nodes} were restored with different settings, so their cluster IDs differed."
   effect: "From {time} on, they could not form one cluster. The restores probably used different values for `--initial-cluster` or `--initial-cluster-token`."
-  steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: "Up to this time, the files show this problem at least {times}."}
+  steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: "The files show this problem again."}
 restore-mistake:
   traits: [data-can-differ, majority-can-repair]
   includes: restored
@@ -505,7 +505,7 @@ certificate-expired:
     earlier: "At first, {earlier} refuses {earlier.peer}'s certificate for this reason: `{earlier.error}`."
     start: *restarts
     stop: *stops
-    last: "Up to this time, the files show this problem at least {times}."
+    last: "The files show this problem again."
 certificate-early:
   only_restart: start
   traits: [refused-tls, refused-node, still-answers, bad-certificate]
@@ -531,7 +531,7 @@ tls-internal:
   unless: [certificate-reload]
   headline: "{node} could not accept TLS connections. Perhaps its own log file shows the reason."
   effect: *refuse
-  steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "Up to this time, the files show this problem at least {times}."}
+  steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "The files show this problem again."}
 plain-http:
   only_restart: start
   traits: [explained, still-answers, refused-by-all]
@@ -591,13 +591,13 @@ key-usage:
   steps:
     first: "{first} refuses the certificate: `incompatible key usage`."
     owner: "{owner} connects to {owner.peer}, and gets `{owner.error}`."
-    last: "Up to this time, the files show this problem at least {times}."
+    last: "The files show this problem again."
 certificate-revoked:
   traits: [refused-tls]
   headline: "{node} refused a revoked certificate."
   together: "{nodes} refused revoked certificates."
   effect: *refuse
-  steps: {first: "{first} refuses the certificate with the serial number `{serial}`.", last: "Up to this time, the files show this problem at least {times}."}
+  steps: {first: "{first} refuses the certificate with the serial number `{serial}`.", last: "The files show this problem again."}
 name-not-allowed:
   traits: [refused-tls]
   add: [add_certificate_owner, add_all_owners]
@@ -606,7 +606,7 @@ name-not-allowed:
   effect: *refuse
   steps:
     first: "{first} refuses a certificate, because the names in the certificate are not allowed."
-    last: "Up to this time, the files show this problem at least {times}."
+    last: "The files show this problem again."
     stop: *stops
 no-shared-cipher:
   includes: rolling-restart
@@ -904,7 +904,7 @@ short-timeout:
     first: ["{node} starts with an election timeout of {setting}. Before, the timeout was {old_timeout} ms.", "{node} starts with an election timeout of {setting}."]
     old_leader: "{old_leader} sees {node}'s higher term and steps down."
     vote_request: "{node} asks for votes."
-    ignored: "{ignored} sees no need for a new leader, so it ignores {node}'s request."
+    ignored: "{node}'s request reaches {ignored}. But {ignored} sees no need for a new leader, so it ignores the request."
     stop: *stops
 rare-heartbeats:
   traits: [shows-its-setting]
@@ -1504,11 +1504,13 @@ one-way-network:
   effect:
     - "From {time} to {end}, peer {node} knew no leader and asked for votes. But {others} believed that region {region} still had a leader. raftlab can't tell whether the region really had a leader. Without a leader, nobody can write to this region."
     - "{node} was the leader itself until it stepped down at {lost_majority.time}, because no majority answered in time. From {time} until at least {end}, {node} asked for votes several times."
+    - "{?late}From {time} until at least {end}, {node} asked for votes several times. Perhaps its link was down in both directions for a part of this time."
     - "From {time} until at least {end}, {node} asked for votes several times."
   steps:
-    first: "{first} sees no need for a new leader, so it ignores {node}'s request."
+    first: "{node}'s request reaches {first}. But {first} sees no need for a new leader, so it ignores the request."
     late: "{late} gets at least 3 delayed vote requests from {node} at once."
     first_try: "{node} hears nothing from a leader, and asks for votes."
+    asks_again: "{node} has heard its leader for a while. Now it asks for votes again."
     last: "{last} still ignores the requests of {node}."
     back: *follows
 unused-address:
@@ -1832,7 +1834,7 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
     - "{?refusal}A certificate expired on {date}. It is probably in {first}'s own `--cert-file`."
     - "The client certificate from {sender} expired on {date}."
   effect: "New connections with this certificate fail. Connections that are already open can still work."
-  steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate. This client can be etcd itself: it connects to its own port with the certificate in `--cert-file`.", last: "Up to this time, the files show this problem at least {times}."}
+  steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate. This client can be etcd itself: it connects to its own port with the certificate in `--cert-file`.", last: "The files show this problem again."}
 connection-rejected:
   merges_into: connections-rejected
   symptom: true
