@@ -43,6 +43,7 @@ def load(name, events):
 nodes = ("n1", "n2", "n3", "n4", "n5")
 healthy = Scenario("bench", nodes=nodes, workloads=(Workload(100_000, "x={n}"),), end_us=30_000_000)
 """
+_ENVIRONMENT = {**os.environ, "PYTHONHASHSEED": "0", "PYTHONDONTWRITEBYTECODE": ""}
 _RUNS = {
     "five healthy nodes": "run(healthy)",
     "random faults, with the checker": "sum(run(campaign(seed).scenario, Checker()) for seed in range(4))",
@@ -55,9 +56,8 @@ def count(folder: str, program: str) -> tuple[int, int]:
     """Run a program in a folder. Return the instructions of the whole process, and the number that it prints."""
     python = [sys.executable, "-c", program]
     valgrind = ["valgrind", "--tool=cachegrind", "--cache-sim=no", f"--cachegrind-out-file={os.devnull}"]
-    environment = {**os.environ, "PYTHONHASHSEED": "0", "PYTHONDONTWRITEBYTECODE": ""}
     for command in (python, valgrind + python):  # The first process writes the bytecode files.
-        done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=True)
+        done = subprocess.run(command, cwd=folder, env=_ENVIRONMENT, capture_output=True, text=True, check=True)
     return int(re.findall(r"I\s+refs:\s+([\d,]+)", done.stderr)[0].replace(",", "")), int(done.stdout)
 
 
@@ -75,15 +75,17 @@ def runs_in(scratch: Path) -> dict[str, tuple[str, str]]:
 def nanoseconds(folder: str, runs: str) -> float:
     """Return the time for one event, in the fastest of five runs in one process."""
     program = f"{_PROGRAM}import gc, timeit\nprint(min(timeit.repeat(lambda: {runs}, gc.enable, number=1)) / {runs})"
-    return float(subprocess.check_output([sys.executable, "-c", program], cwd=folder)) * 1e9
+    return float(subprocess.check_output([sys.executable, "-c", program], cwd=folder, env=_ENVIRONMENT)) * 1e9
 
 
 def print_times(folders: list[str]) -> None:
     """Measure the versions in turns, so that a slow minute of the machine hits all of them."""
-    for name, runs in _RUNS.items():
-        rounds = [[nanoseconds(it, runs) for it in folders] for _ in range(11)]
-        for folder, times in zip(folders, zip(*rounds, strict=True), strict=True):
-            print(f"{folder}: {name}: {median(times):,.0f} ns (from {min(times):,.0f} to {max(times):,.0f})")
+    with TemporaryDirectory() as scratch:
+        loading = f"load({str(Path(scratch, 'million'))!r}, 1_000_000)"
+        for name, runs in (_RUNS | {"loading a million events": loading}).items():
+            rounds = [[nanoseconds(it, runs) for it in folders] for _ in range(11)]
+            for folder, times in zip(folders, zip(*rounds, strict=True), strict=True):
+                print(f"{folder}: {name}: {median(times):,.0f} ns (from {min(times):,.0f} to {max(times):,.0f})")
 
 
 def print_counts(folders: list[str]) -> None:

@@ -100,7 +100,7 @@ def test_a_node_that_follows_but_serves_no_client_gets_no_all_clear() -> None:
     ("files", "words"),
     [
         ("hung-disk", "n1 still can't serve clients"),
-        ("hung-disk", "check n1's disk and its network"),
+        ("hung-disk", "check n1's disk, network and CPU"),
         ("two-added-voters", "no answer from it. Start it at `http://127.0.0.1:"),
         ("old-error", "probably an old one"),
     ],
