@@ -101,11 +101,15 @@ def show_commit(director: Director, beat: Commit) -> Act:
     end = director.show(done, index, about=(node, *own, *who), bars=full)
     answers = answer_flights(who, node, bars[0].term, ROUND_TRIP_MS)
     act = Act(start, end, director.entry_flights(cluster, node, who, index) + answers)
-    # The sentence names the older entry, so this entry needs the highlight, too.
-    return act if index == beat.index else act.changed(lambda it: replace(it, also_lit=(beat.index, index)))
+    return _with_older_entry(act, beat.index, index)
 
 
-def _counted_index(director: Director, beat: Commit) -> int:
+def _with_older_entry(act: Act, named: int, counted: int) -> Act:
+    """If the caption names an older entry than the one that the bar counts, highlight both entries."""
+    return act if named == counted else act.changed(lambda it: replace(it, also_lit=(named, counted)))
+
+
+def _counted_index(director: Director, beat: Commit | ConfigEntry) -> int:
     """Return the index of the entry whose copies decide a commit. An older entry needs one of the leader's term."""
     leader, index = director.state(director.after(beat.position)).nodes[beat.node], beat.index
     newer = leader.log.between(index, leader.commit_index or index)
@@ -119,12 +123,12 @@ def show_first_commit(director: Director, beat: Commit) -> Act:
 
 def show_committed(director: Director, beat: Commit | ConfigEntry) -> Act:
     """Show only the moment of a commit: the majority bar is already full, and the entry becomes committed."""
-    node, index, have = beat.node, beat.index, tuple(beat.voters)
+    node, index, have = beat.node, _counted_index(director, beat), tuple(beat.voters)
     before = director.before(beat.position)
     after = beat.position if beat.is_about("conf.left") else director.after(beat.position)  # The step-down comes later.
     bars = director.entry_bars(director.state(before), node, have, index)
     start, end = (director.show(at, index, about=(node, *have), bars=bars) for at in (before, after))
-    return Act(start, end)
+    return _with_older_entry(Act(start, end), beat.index, index)
 
 
 def show_copy_entry(director: Director, beat: OldEntryCopy) -> Act:

@@ -154,8 +154,9 @@ class Members:
         before, _ = config_at(leader, index - 1)
         is_new = not _has_two_lists(leader.config) and (_has_two_lists(before) or set(before.voters) != set(voters))
         if is_new and len(voters) > 1:
-            others = (it for it in confirmed_by(leader, index) if it != name)
-            have = [it for it in (*own_copy(leader, index), *others) if it in voters]
+            counted = index if term == leader.current_term else event.index
+            others = (it for it in confirmed_by(leader, counted) if it != name)
+            have = [it for it in (*own_copy(leader, counted), *others) if it in voters]
             because = tr("{share} have confirmed it.", share=share_in_words(len(have), len(voters), "voters"))
             if term != leader.current_term:  # For an entry of an older term, a majority isn't enough (5.4.2).
                 because = older_is_safe(leader.current_term)
