@@ -107,7 +107,10 @@ class ActionEffects(Struct, frozen=True):
         self._explain(show)
         if not show.is_lecture:  # A lecture returns to its own story after the action.
             skipped = skipped_command(earlier.timeline, self.position, end=earlier.beats[-1].position)
-            show.beats[0].reason = sentences(show.beats[0].reason, skipped)
+            first = show.beats[0]
+            if skipped and first.is_about("entry.send"):  # The line is full, and the bar shows that the leader waits.
+                first.reason = first.wording.command_origin or first.reason
+            first.reason = sentences(first.reason, skipped)
         for question in open_questions(questions, show, self.seen):
             ask_if_due(question, show, self.command)
         if show.is_lecture:

@@ -1759,3 +1759,13 @@ def test_the_lists_of_voters_stay_if_the_teacher_acts_before_the_membership_chan
     press(it, "1", "c")
 
     assert scene_of(it).after.voter_lists == ("old list: n1 n2 n3", "new list: n3 n4 n5")
+
+
+def test_no_vote_for_n5_disappears_after_the_question_about_term_4() -> None:
+    it = at_first("new-entry-saves", "ask")
+    votes = []
+    while "Only n4 votes" not in scene_of(it).sentence:
+        votes.append(sum(len(bar.counted) for bar in scene_of(it).after.bars))
+        press(it, "n")
+
+    assert votes == sorted(votes)

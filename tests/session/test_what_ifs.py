@@ -209,7 +209,7 @@ def test_nobody_commits_the_joint_entry_if_two_new_voters_crash_at_the_question(
     [
         ("no longer counts itself", "/ 1 2 3 enter", "n1"),
         ("store entry 4", "1 c", "n1"),
-        ("aren't dashed yet", "", "n1"),
+        ("can still vote", "", "n1"),
         ('confirm "new"', "", "n1 n2 n3"),
     ],
 )
@@ -220,7 +220,7 @@ def test_the_leader_gets_its_dashed_ring_before_the_other_old_voters(caption: st
 
 
 def test_the_old_voters_are_not_pale_while_the_caption_is_about_them() -> None:
-    rows = scene_after("joint-consensus", "aren't dashed yet", "").after.rows
+    rows = scene_after("joint-consensus", "can still vote", "").after.rows
 
     assert not any(it.is_dim for it in rows)
 
@@ -410,11 +410,11 @@ HALVES = "/ 1 2 3 enter"
         ("exactly-once", "Now entries 2 and 3", "w", "This also commits the older entry 2."),
         ("exactly-once", "Now entries 2 and 3", "2 c > > > > > > 1 r", "commits the older entry 2 and entry 3."),
         (SINGLE, "removes n3", "/ 1 3 enter", "can't reach n2 and n4. Leader n1 reaches too few voters"),
-        (SINGLE, "counts n4", "2 c 1 c", "is a new list of voters. No running node uses it. Too few voters still run."),
-        (SINGLE, "removes n3", "1 c", "A majority of each list still runs."),
+        (SINGLE, "counts n4", "2 c 1 c", "uses the new list of voters in entry 16. Too few voters still run."),
+        (SINGLE, "removes n3", "1 c", "Enough old and new voters still run."),
         (JOINT, "n1 adds entry 4", HALVES, "no vote from an old voter. It needs votes from 2 old voters."),
         (JOINT, "n1 adds entry 4", HALVES, "n1 has no votes. It isn't in its own list of voters."),
-        (JOINT, "no longer counts itself", "1 c", "Entry 4 is a new list of voters. No running node uses it."),
+        (JOINT, "no longer counts itself", "1 c", "No running node uses the new list of voters in entry 4."),
         (JOINT_REMOVAL, "n1 commits", "1 /", "`x=13` came from a client. n1 doesn't count itself. 0 of 3 voters are"),
         (JOINT, "Can n1 commit", "5 c", 'n1 commits "old+new". Now n1 can add an entry'),
         (JOINT, "Can n1 commit", "5 c 6 c", "Leader n1 reaches too few new voters to commit"),
@@ -443,7 +443,7 @@ def test_a_leader_that_reaches_most_nodes_can_still_reach_too_few_voters() -> No
 def test_a_crash_gets_no_verdict_if_a_list_on_its_way_can_change_the_majority() -> None:
     crash, *later = captions_after(SINGLE, "removes n3", "3 c 1 c")
 
-    assert crash == "Leader n1 crashes. Entry 29 is a new list of voters. No running node uses it."
+    assert crash == "Leader n1 crashes. No running node uses the new list of voters in entry 29."
     assert any("becomes the leader" in it for it in later)
 
 
@@ -747,3 +747,17 @@ def test_a_leader_still_has_its_crown_when_it_commits_its_own_removal() -> None:
 
     assert scene.sentence == "n1 commits the new list of voters."
     assert [(it.name, it.is_dim) for it in scene.after.rows if it.has_crown] == [("n1", False)]
+
+
+def test_the_commit_of_an_older_list_of_voters_counts_the_entry_of_the_leaders_term() -> None:
+    scene = scene_after("removed-leader", "n1 adds entry 2", "1 c > > > >")
+
+    assert scene.sentence == "n3 commits the new list of voters."
+    assert (scene.after.lit, [it.term for it in scene.after.bars]) == (3, [2])
+
+
+def test_the_caption_of_a_request_has_room_for_the_skipped_plan() -> None:
+    scene = scene_after("bridge-partition", "leader of term 2", "w")
+
+    assert "skips the rest of its plan" in scene.reason
+    assert fits_one_line(scene.sentence, scene.reason)

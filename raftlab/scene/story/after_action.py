@@ -144,7 +144,7 @@ def name_own_entry(beats: list[Beat], command: str) -> None:
     """Say that `command` is the user's, in the first caption that names it."""
     beat = next((it for it in beats if f"`{command}`" in it.sentence), None)
     if beat and beat.kind != "custom":  # A custom beat already says "You send".
-        yours = tr("`{command}` is the command that you have sent.", command=command)
+        yours = tr("`{command}` is your command.", command=command)
         beat.wording.command_origin = sentences(yours, beat.wording.command_origin)
         beat.reason = sentences(yours, beat.reason)
 

@@ -107,9 +107,9 @@ def unused_list(cluster: Cluster, name: str) -> str:
     is_newest = all(cluster.nodes[it].config_index < leader.config_index for it in live)
     if not is_newest or {*voters_of(old)} == {*voters_of(new)}:
         return ""
-    text = tr("Entry {index} is a new list of voters. No running node uses it.", index=leader.config_index)
+    text = tr("No running node uses the new list of voters in entry {index}.", index=leader.config_index)
     if is_quorum(old, live) and is_quorum(new, live):
-        both = tr("A majority of each list still runs.")
+        both = tr("Enough old and new voters still run.")
         return sentences(text, both if len(sides(cluster, only_running=True)) == 1 else "")
     is_enough = has_majority(cluster) or is_quorum(old, live) or is_quorum(new, live)
     return sentences(text, "" if is_enough else tr("Too few voters still run."))
