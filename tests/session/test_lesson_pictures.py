@@ -100,6 +100,16 @@ def test_the_line_of_a_broken_link_begins_at_the_leader() -> None:
     assert (line.points[1], line.points[-1]) == (drawing.y["n1"], drawing.y["n4"])
 
 
+def test_the_cross_of_a_broken_link_is_beside_its_own_follower() -> None:
+    (lesson := at("partial-partitions", 6)).solve()
+    lesson.finish()
+    drawing = Drawing(DARK).painting(lesson.players[0].scene().after)
+
+    ys = next(it for it in drawing.shapes() if it.key == "n3 cut cross").points[1::2]
+
+    assert abs((min(ys) + max(ys)) / 2 - drawing.y["n3"]) < drawing.row_height / 3
+
+
 @pytest.mark.sample
 @pytest.mark.parametrize(("one", "other"), list(combinations(["n1", "n2", "n3", "n4", "n5"], 2)))
 def test_after_the_repair_of_a_link_the_map_has_this_link(one: str, other: str) -> None:

@@ -145,6 +145,9 @@ def _broken_link(layout: Layout, key: str, points: tuple[float, ...]) -> list[Sh
     elif xs[0] != xs[-1] and any(abs(y - layout.y[it.voter]) < 32 for it in layout.picture.arrows()):
         at = len(xs) * (2 if xs[0] < xs[-1] else 1) // 3  # A cross on an arrow would mean that its message is lost.
         x, y = xs[at], ys[at]
+    elif min(xs[0], xs[-1]) < x < max(xs[0], xs[-1]) and abs(ys[0] - ys[-1]) > 1.5 * layout.row_height:
+        own_y = ys[-1 if xs[0] < xs[-1] else 0]  # In the middle, the cross would seem to cut off another follower.
+        x, y = min(it for it in zip(xs, ys, strict=True) if abs(it[1] - own_y) < layout.row_height / 3)
     return [Path(key, 1, points, layout.theme.bad, 5, DASHED), draw_cross(key, layout.theme, x, y)]
 
 
