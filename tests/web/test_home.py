@@ -163,6 +163,18 @@ def test_the_caption_claims_no_confirmation_that_the_bar_lacks():
     assert "gets confirmations" not in told
 
 
+def test_an_entry_fills_as_soon_as_the_caption_says_that_it_is_committed():
+    reader = Reader("")
+    while "n4 commits x=4" not in reader.view.text:
+        reader.send({"tick": 100})
+
+    reader.send({"tick": 100})
+
+    scene = reader.host.page._scene()
+    assert scene.after.row("n4").log[-1].state == "committed"
+    assert scene.change > 0
+
+
 def test_the_caption_names_a_second_candidate():
     reader = Reader("")
     reader.send({"tick": 3000})

@@ -180,6 +180,8 @@ class Home(Page):
             # A visitor can't understand yet why an entry of an older term waits. The next command commits it anyway.
             player.go(player.beat + (2 if kinds[1] == "entry.old" and len(kinds) > 2 else 1))
             player.begin()
+            if player.current_beat.is_about(*COMMIT_KINDS) and not player.show.lead_in(player.beat):
+                player.at_ms = player.show.reading_ms(player.beat)  # Don't say "commits" beside a dashed entry.
         elif cluster.leader() is None or not has_majority:
             self._is_waiting = True
         elif self._since_click == _MOST_WITHOUT_CLICK:
