@@ -1630,7 +1630,7 @@ def test_the_note_explains_the_places_of_the_nodes_but_not_the_dotted_lines(name
     text = dropped(*sorted((OUTAGES / name).iterdir())).view.text
 
     assert "A dotted line" not in text
-    assert "A node to the left of the others leads, or asks for votes." in text
+    assert "A node moves to the left when it leads or asks for votes." in text
 
 
 def test_a_picture_without_known_entries_names_only_the_unknown_roles():

@@ -84,5 +84,5 @@ class StepTables:
         if any(row.role == "candidate" for row in scene.after.rows):
             return tr("Each small clock is a timer. If a candidate's timer runs out, the candidate asks again.")
         if self._has_two_clusters:
-            return tr("Each small clock is a timer. All clocks have the same scale.")
+            return tr("Each small clock is a timer. Both clusters use the same scale.")
         return tr("Each small clock is a timer. Its filled part is the time that is left.")

@@ -47,8 +47,8 @@ def nodes_panel(cursor: Cursor) -> Child:
         when = tr("The table shows the last known values at this moment: {when}", when=moment)
         if any(it.log.last_index is not UNKNOWN for it in nodes.values()) and not header.is_own_raft:
             note = tr(
-                "While a node has a leader, it can store entries without a log line. "
-                "So its last entry is often unknown."
+                "While a node has a leader, the files don't mention every new entry. "
+                "So the node's last entry is often unknown."
             )
             when = when, tag("br"), note
         rows.insert(0, [tr("last event"), *(_last_event(run, it, now.position) for it in nodes)])

@@ -51,7 +51,7 @@ def picture_notes(shown: Picture, group: str, without_lines: Sequence[str] = (),
     if any(row.role == "former" for row in at_the_left):
         notes.append(tr("Each bar shows the votes for one node."))
     elif 0 < len(at_the_left) < len(shown.rows):
-        notes.append(tr("A node to the left of the others leads, or asks for votes."))
+        notes.append(tr("A node moves to the left when it leads or asks for votes."))
     if twice := next((bar.twice for bar in shown.bars if bar.twice), ""):
         notes.append(screen_text(tr("{node} has voted twice. A red border marks these two votes.", node=twice)))
     if any(row.role == "old" for row in shown.rows):
