@@ -98,7 +98,7 @@ def _for_own_raft(text: str, width: int, run: Run, file: str) -> Iterator[str]:
     """Yield the wrapped lines of an answer without a broken rule. Add the test's saved result, if there is one."""
     if (abort := run.abort) and abort.place:
         warning = tr(
-            "Look at this error first. It ends the recording early, so other advice can point to correct code."
+            "Look at this error first. It ends the recording early, so the advice below can blame code that has no bug."
         )
         text = f"{sentences(abort.sentence(), warning)}\n\n{text}"
     elif run.result_sentence:

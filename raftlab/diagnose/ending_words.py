@@ -189,7 +189,7 @@ def _quiet_majority(known: Evidence) -> str:
     last_us = known.history.last_us.get(known.ending.leader, known.history.end_us)
     text = tr(
         "{leader} logs nothing about its role after {time}. "
-        "A healthy leader is often silent, so the files can't show whether it hangs."
+        "A healthy leader is often silent, too. So the files can't show whether this node hangs."
     )
     # A follower ignores vote requests only while it hears the leader.
     refusals = (known.history.last("refused-lease", it) for it in known.ending.support.majority)

@@ -330,7 +330,7 @@ def test_a_stop_explains_slow_requests_only_until_the_cluster_recovers(
 
 @pytest.mark.parametrize(("line", "can_hang"), [(SMALL, False), (SMALL | {"response size": 0}, True), (GET, True)])
 def test_a_leader_that_commits_writes_does_not_hang(line: object, can_hang: bool, tmp_path: Path) -> None:
-    assert ("whether it hangs" in answer_to(tmp_path, a=[line] * 3)) == can_hang
+    assert ("whether this node hangs" in answer_to(tmp_path, a=[line] * 3)) == can_hang
 
 
 @pytest.mark.parametrize(("key", "shown"), [("\ud800", "\ufffd"), ("x\udfff", "x\ufffd"), ("\U00020000", "\U00020000")])

@@ -509,4 +509,4 @@ def test_the_diagnosis_lists_possible_causes_without_numbers(path):
 
 
 def test_the_advice_about_timers_says_that_the_code_can_be_correct(path):
-    assert "If it doesn't, your code can be correct. If it does, check" in said(path, UNREST)
+    assert "If it happens only with these faults, your code is perhaps correct. Otherwise check" in said(path, UNREST)

@@ -73,7 +73,7 @@ def test_a_new_start_does_not_prove_a_crash(name: str, node: str) -> None:
 
     said = [run.view_at(it).sentence for it in run.timeline.postings("NodeCrashed")]
 
-    assert f"{node} logs a new start, but no stop. If it ran before, perhaps it crashed at an unknown time." in said
+    assert f"{node} logs a new start, but no stop. Perhaps an earlier process crashed at an unknown time." in said
 
 
 @pytest.mark.parametrize(("name", "node"), [("snapcut-35", "n2"), ("learner-35", "n4")])

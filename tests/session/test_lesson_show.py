@@ -890,7 +890,7 @@ def test_a_stop_before_a_failure_says_that_waiting_will_fail() -> None:
 
     controls.give(Restart("n5"))
     controls.show.finish()
-    assert "Without another action, this try will fail" in controls.remark
+    assert "If you press `space` instead, this try fails" in controls.remark
 
     controls.show.play_on()
     controls.show.finish()

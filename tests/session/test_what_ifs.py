@@ -411,7 +411,12 @@ HALVES = "/ 1 2 3 enter"
         ("exactly-once", "Now entries 2 and 3", "2 c > > > > > > 1 r", "commits the older entry 2 and entry 3."),
         (SINGLE, "removes n3", "/ 1 3 enter", "can't reach n2 and n4. Leader n1 reaches too few voters"),
         (SINGLE, "counts n4", "2 c 1 c", "uses the new list of voters in entry 16. Too few voters still run."),
-        (SINGLE, "removes n3", "1 c", "Enough old and new voters still run."),
+        (
+            SINGLE,
+            "removes n3",
+            "1 c",
+            "A majority of the old voters still runs, and so does a majority of the new voters.",
+        ),
         (JOINT, "n1 adds entry 4", HALVES, "no vote from an old voter. It needs votes from 2 old voters."),
         (JOINT, "n1 adds entry 4", HALVES, "n1 has no votes. It isn't in its own list of voters."),
         (JOINT, "no longer counts itself", "1 c", "No running node uses the new list of voters in entry 4."),

@@ -384,7 +384,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            Here, OLD_DIR is a list of old directories, one for each node: `dir1 dir2 dir3`. Include damaged directories, too. Does a node have several old directories? Then do this step once for each of them, and begin with the oldest.
+            Here, OLD_DIR is a list of old directories, one for each node: `dir1 dir2 dir3`. Include damaged directories, too. Does a node have several old directories? Then first put only its oldest one into the list. Repeat this step with each newer one in its place.
             Here, DB is the file from which you have restored.
             Read the notes that raftlab prints: the script can skip confirmed writes. For Kubernetes, skip this step: raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
@@ -585,8 +585,8 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - text: "{?!start.restored}Find out why the data was missing. Common causes are a new machine, a wrong volume, or an old backup."
   old-data: *lost-data
   wiped:
-    - text: "{?!voted_empty}Look for {node}'s old data. If you find it, correct `--data-dir` or the mount, restart {node}, and skip the next steps."
-      reason: "First make a backup of the old data. If {node} has followed a leader since its empty start, it could crash with the old data. In that case, go on with the next steps instead."
+    - text: "{?!voted_empty}Look for {node}'s old data, and make a backup of it. If {node} has followed a leader since its empty start, go on with the next steps. Otherwise correct `--data-dir` or the mount, restart {node}, and skip the next steps."
+      reason: "After {node} has followed a leader, it could crash with the old data. If you find no old data, also go on with the next steps."
       stops: [node]
     - *repair
   damaged-files:
@@ -1014,7 +1014,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - &replace-certificate
       text: "{?unlisted}If a certificate is wrong or has expired, replace it and restart its node."
       stops: [voters]
-      reason: With kubeadm, `kubeadm certs renew all` renews expired certificates. But this command can't correct a wrong address in a certificate.
+      reason: With kubeadm, `kubeadm certs renew all` renews the certificates on this machine, even the valid ones. But this command can't correct a wrong address in a certificate.
     - {<<: *replace-certificate, text: "{?!unlisted}If you aren't changing the CA, replace each wrong certificate and restart its node."}
     - text: "{?!unlisted}This step is only for a change of the CA. Does a cut-off node already use a certificate from the new CA? If its old certificate is still valid, give the node this certificate and its key again. Return to the new certificate after the next step."
     - text: "{?!unlisted}If you are changing the CA, put the old CA and the new CA into the CA file of every node. When all nodes are running, restart them one by one. Begin with the nodes that are cut off, and restart the leader last. After each restart, wait until this node is healthy. If it runs but is still unhealthy after 30 s, go on."

@@ -232,7 +232,7 @@ advice:
       risk: "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
   leader-lost:
     - text: "{?log_is_missing}Also give raftlab the log file of {node}."
-    - {text: "{?still_slow}Send the clients to the other nodes. Then check {node}'s disk, network and CPU, from shortly before {time} on.", command: iostat -x 1 5; dmesg | tail; sar -n DEV 1 5, reason: "raftlab doesn't know the cause. But a hanging disk or an overloaded network can delay both heartbeats and requests."}
+    - {text: "{?still_slow}Send the clients to the other nodes. Then check {node}'s disk, network and CPU. In your monitoring, also look at the time just before {time}.", command: iostat -x 1 5; dmesg | tail; sar -n DEV 1 5, reason: "raftlab doesn't know the cause. But a hanging disk or an overloaded network can delay both heartbeats and requests."}
     - text: "{?!still_slow}Check {node}'s network, CPU and disk at {time} and shortly before."
     - text: "{?lost_majority}Check the other nodes, too: {node} got too few answers from them."
   not-a-member: [{text: "If {node} was removed on purpose, stop its process."}]

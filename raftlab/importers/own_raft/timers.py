@@ -26,8 +26,8 @@ _JUST_STORED_US, _SHORTEST_REAL_TERM_US = 20_000, 50_000
 _RESET: Final = stored("Check that a follower resets its election timer after each AppendEntries from its leader.")
 _IF_NOT_NORMAL: Final = (
     stored("Check whether this also happens without partitions and lost messages."),
-    stored("If it doesn't, your code can be correct."),
-    stored("If it does, check that a follower resets its election timer after each AppendEntries from its leader."),
+    stored("If it happens only with these faults, your code is perhaps correct."),
+    stored("Otherwise check that a follower resets its election timer after each AppendEntries from its leader."),
 )
 _HEARTBEATS: Final = (
     stored("Also check that the time between two heartbeats is much shorter than the election timeout."),

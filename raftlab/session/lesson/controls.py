@@ -181,8 +181,8 @@ class LessonControls:
             return ""
         if self.show.stops_early and self.show.will_fail:
             return tr(
-                "It is still your turn, and the simulation waits. Without another action, this try will fail. "
-                "`space` shows you why."
+                "It is still your turn, and the simulation waits for your next action. If you press `space` instead, "
+                "this try fails, and you see why."
             )
         if self.show.stops_early:
             return tr("It is still your turn. Time goes on only when you act or press `space`.")

@@ -46,7 +46,7 @@ def _crashed(event: e.NodeCrashed) -> str:
         return tr("{node} has not started yet", node=event.node)
     if event.earlier:  # The old process can also have stopped without a log line, or it can still run.
         return tr(
-            "{node} logs a new start, but no stop. If it ran before, perhaps it crashed at an unknown time",
+            "{node} logs a new start, but no stop. Perhaps an earlier process crashed at an unknown time",
             node=event.node,
         )
     if event.stopped:
