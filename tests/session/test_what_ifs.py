@@ -111,7 +111,7 @@ def test_a_skipped_entry_is_struck_out_and_stays_filled() -> None:
         ("joint-consensus", "4 of 6 nodes", "1 c >", "Entry 3 lists both the old voters and the new voters."),
         ("joint-consensus", "n5 confirms", "1 c > >", "before it stopped. Entry 4 lists the voters n4, n5 and n6."),
         ("joint-consensus", "4 of 6 nodes", "4 c 5 c > w > > > >", "n1's list of voters, so it gets no heartbeats."),
-        ("joint-consensus", "n4 wins term 2", "", "n1 never told n4 that entry 4 is committed."),
+        ("joint-consensus", "n4 wins term 2", "", "n4 doesn't know that entry 4 is committed."),
         ("removed-leader", "still leads", "1 / > > > x > >", "n1 doesn't know that its removal is committed."),
         (FAST_JOINT, "n5 confirms", "1 c > > > > >", "n3 never got the entry that removes it. It gets no heart"),
         (FAST_JOINT, "n5 confirms", "1 c > > > > > >", "steps down. n3 is removed and can't win. But its"),
@@ -209,7 +209,7 @@ def test_nobody_commits_the_joint_entry_if_two_new_voters_crash_at_the_question(
     [
         ("no longer counts itself", "/ 1 2 3 enter", "n1"),
         ("store entry 4", "1 c", "n1"),
-        ("can still vote", "", "n1"),
+        ("There, n2 and n3 are voters", "", "n1"),
         ('confirm "new"', "", "n1 n2 n3"),
     ],
 )
@@ -220,7 +220,7 @@ def test_the_leader_gets_its_dashed_ring_before_the_other_old_voters(caption: st
 
 
 def test_the_old_voters_are_not_pale_while_the_caption_is_about_them() -> None:
-    rows = scene_after("joint-consensus", "can still vote", "").after.rows
+    rows = scene_after("joint-consensus", "There, n2 and n3 are voters", "").after.rows
 
     assert not any(it.is_dim for it in rows)
 
@@ -415,7 +415,7 @@ HALVES = "/ 1 2 3 enter"
             SINGLE,
             "removes n3",
             "1 c",
-            "A majority of the old voters still runs, and so does a majority of the new voters.",
+            "Both lists still have a running majority.",
         ),
         (JOINT, "n1 adds entry 4", HALVES, "no vote from an old voter. It needs votes from 2 old voters."),
         (JOINT, "n1 adds entry 4", HALVES, "n1 has no votes. It isn't in its own list of voters."),

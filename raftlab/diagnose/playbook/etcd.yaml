@@ -1014,7 +1014,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - &replace-certificate
       text: "{?unlisted}If a certificate is wrong or has expired, replace it and restart its node."
       stops: [voters]
-      reason: With kubeadm, `kubeadm certs renew all` renews the certificates on this machine, even the valid ones. But this command can't correct a wrong address in a certificate.
+      reason: With kubeadm, `kubeadm certs renew all` renews the certificates on this machine, even the valid ones. But this command can't correct a wrong address. For that, move `peer.crt` and `peer.key` away, and run `kubeadm init phase certs etcd-peer` with your corrected `--config`.
     - {<<: *replace-certificate, text: "{?!unlisted}If you aren't changing the CA, replace each wrong certificate and restart its node."}
     - text: "{?!unlisted}This step is only for a change of the CA. Does a cut-off node already use a certificate from the new CA? If its old certificate is still valid, give the node this certificate and its key again. Return to the new certificate after the next step."
     - text: "{?!unlisted}If you are changing the CA, put the old CA and the new CA into the CA file of every node. When all nodes are running, restart them one by one. Begin with the nodes that are cut off, and restart the leader last. After each restart, wait until this node is healthy. If it runs but is still unhealthy after 30 s, go on."

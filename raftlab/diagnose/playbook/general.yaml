@@ -143,8 +143,8 @@ advice:
     - {text: "{?late}Check whether {node}'s network link goes up and down.", command: "journalctl -t kernel | grep -i link", reason: "Run this command on the machine of {node}. Also check its cable and its switch."}
     - &large-packets
       text: "{?asks_again}{?!late}Test whether large packets reach {node}."
-      command: ping -M do -s 1472 ADDRESS
-      reason: "ADDRESS is {node}'s IP address. Run this command on the machine of the leader. It tests an MTU (largest packet size) of 1500 bytes. With a wrong MTU, small messages arrive, but large ones don't."
+      command: ping -M do -s 1472 {raft_host}
+      reason: "Run this command on the machine of the leader. It tests an MTU (largest packet size) of 1500 bytes. For IPv6, write 1452 instead of 1472. With a wrong MTU, small messages arrive, but large ones don't."
     - {text: "Test the connection from {leader} to {node}.", command: *connect, reason: "Run this command on the machine of {leader}. Also check the routes and the firewall."}
     - {text: "{?!leader}Test the connection from the leader to {node}.", command: *connect, reason: "Run this command on the leader. Also check the leader's routes and firewall."}
     - {<<: *large-packets, text: "{?!asks_again}{?!late}If `nc` can connect, test whether large packets reach {node}."}
@@ -214,7 +214,7 @@ advice:
   connections-hang:
     - text: Test whether these nodes can send large packets to each other.
       command: ping -M do -s 1472 ADDRESS
-      reason: ADDRESS is the address of the other node. The command tests an MTU (largest packet size) of 1500 bytes. With a wrong MTU, heartbeats arrive but large entries don't.
+      reason: ADDRESS is the address of the other node. The command tests an MTU (largest packet size) of 1500 bytes. For IPv6, write 1452 instead of 1472. With a wrong MTU, heartbeats arrive but large entries don't.
     - *proxy
   log-behind:
     - reach-newer-logs

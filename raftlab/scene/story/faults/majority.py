@@ -109,7 +109,7 @@ def unused_list(cluster: Cluster, name: str) -> str:
         return ""
     text = tr("No running node uses the new list of voters in entry {index}.", index=leader.config_index)
     if is_quorum(old, live) and is_quorum(new, live):
-        both = tr("A majority of the old voters still runs, and so does a majority of the new voters.")
+        both = tr("Both lists still have a running majority.")
         return sentences(text, both if len(sides(cluster, only_running=True)) == 1 else "")
     is_enough = has_majority(cluster) or is_quorum(old, live) or is_quorum(new, live)
     return sentences(text, "" if is_enough else tr("Too few voters still run."))
