@@ -395,7 +395,7 @@ restored-differently:
   when: [find_different_restores]
   headline: "{nodes} were restored with different settings, so their cluster IDs differed."
   effect: "From {time} on, they could not form one cluster. The restores probably used different values for `--initial-cluster` or `--initial-cluster-token`."
-  steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: &again "The files show this problem again."}
+  steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: &same-problem "The files show this problem again."}
 restore-mistake:
   traits: [data-can-differ, majority-can-repair]
   includes: restored
@@ -505,7 +505,7 @@ certificate-expired:
     earlier: "At first, {earlier} refuses {earlier.peer}'s certificate for this reason: `{earlier.error}`."
     start: *restarts
     stop: *stops
-    last: *again
+    last: *same-problem
 certificate-early:
   only_restart: start
   traits: [refused-tls, refused-node, still-answers, bad-certificate]
@@ -531,7 +531,7 @@ tls-internal:
   unless: [certificate-reload]
   headline: "{node} could not accept TLS connections. Perhaps its own log file shows the reason."
   effect: *refuse
-  steps: {first: "{first} connects to {node}, and gets `{error}`.", last: *again}
+  steps: {first: "{first} connects to {node}, and gets `{error}`.", last: *same-problem}
 plain-http:
   only_restart: start
   traits: [explained, still-answers, refused-by-all]
@@ -591,13 +591,13 @@ key-usage:
   steps:
     first: "{first} refuses the certificate: `incompatible key usage`."
     owner: "{owner} connects to {owner.peer}, and gets `{owner.error}`."
-    last: *again
+    last: *same-problem
 certificate-revoked:
   traits: [refused-tls]
   headline: "{node} refused a revoked certificate."
   together: "{nodes} refused revoked certificates."
   effect: *refuse
-  steps: {first: "{first} refuses the certificate with the serial number `{serial}`.", last: *again}
+  steps: {first: "{first} refuses the certificate with the serial number `{serial}`.", last: *same-problem}
 name-not-allowed:
   traits: [refused-tls]
   add: [add_certificate_owner, add_all_owners]
@@ -606,7 +606,7 @@ name-not-allowed:
   effect: *refuse
   steps:
     first: "{first} refuses a certificate, because the names in the certificate are not allowed."
-    last: *again
+    last: *same-problem
     stop: *stops
 no-shared-cipher:
   includes: rolling-restart
@@ -1834,7 +1834,7 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
     - "{?refusal}A certificate expired on {date}. It is probably in {first}'s own `--cert-file`."
     - "The client certificate from {sender} expired on {date}."
   effect: "New connections with this certificate fail. Connections that are already open can still work."
-  steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate. This client can be etcd itself: it connects to its own port with the certificate in `--cert-file`.", last: *again}
+  steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate. This client can be etcd itself: it connects to its own port with the certificate in `--cert-file`.", last: *same-problem}
 connection-rejected:
   merges_into: connections-rejected
   symptom: true
