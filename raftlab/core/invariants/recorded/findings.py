@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
-from raftlab.core.invariants.recorded.proofs import Proof, in_term
+from raftlab.core.invariants.recorded.proofs import Proof, with_restart
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -79,10 +79,7 @@ class Findings:
 
         A violation with an `index` also needs Assumption.ENTRIES. A harmful violation replaces a harmless one.
         """
-        last = proofs[-1].state
-        if last.forgets_after_restart and all(it.state is not last.previous for it in proofs):
-            proofs = *proofs[:-1], in_term(last.previous), proofs[-1]
-        with_line = tuple(it for it in proofs if it.state.line)
+        with_line = tuple(it for it in with_restart(proofs) if it.state.line)
         violation = Violation(invariant, text, with_line, index, is_harmless, different_command)
         key = invariant, (*needs, Assumption.ENTRIES) if index else needs
         if key in self._found and self._found[key].is_harmless and not is_harmless:

@@ -43,6 +43,14 @@ def in_term(state: State) -> Proof:
     return proof(state, "term", text)
 
 
+def with_restart(proofs: tuple[Proof, ...]) -> tuple[Proof, ...]:
+    """Return the proofs. If the last one shows a loss just after a restart, add the line of this restart before it."""
+    last = proofs[-1].state
+    if last.forgets_after_restart and all(it.state is not last.previous for it in proofs):
+        return *proofs[:-1], in_term(last.previous), proofs[-1]
+    return proofs
+
+
 def stores(state: State, entry: Entry) -> Proof:
     """Return the proof that shows when the node of `state` stored an entry."""
     text = stored("{node} stores entry {index} from term {term}.")
