@@ -462,7 +462,13 @@ def test_only_empty_nodes_that_are_in_term_0_together_look_like_another_test(pat
     ],
 )
 def test_a_state_that_returns_after_an_empty_restart_points_to_the_recorder(path, command, changes, has_state_again):
-    assert ("Perhaps the recorder starts too early" in said(path, changes, command)) == has_state_again
+    assert ("the recorder starts too early" in said(path, changes, command)) == has_state_again
+
+
+def test_a_log_that_returns_after_an_empty_restart_points_first_to_a_real_loss(path):
+    text = said(path, f"{STORED}; a commit=1; b {EMPTY}; b term=1 log=1")
+
+    assert text.index("b has saved nothing") < text.index("send the log again") < text.index("starts too early")
 
 
 def test_a_recorder_that_starts_too_early_does_not_look_like_several_tests(path):
@@ -475,12 +481,16 @@ def test_several_clusters_can_come_from_a_recorder_that_starts_too_early(path):
     assert "starts before they have read it" in said(path, f"{STORED}; {AGAIN}; a term=1 vote=a log=1")
 
 
-@pytest.mark.parametrize("loss", ["term=0 vote=none", "log="])
-def test_a_loss_just_after_a_restart_names_the_line_of_the_restart(path, loss):
+@pytest.mark.parametrize(
+    ("loss", "words"),
+    [("term=0 vote=none", "its term"), ("log=", "its log"), ("term=0 vote=none log=", "its term and its log")],
+)
+def test_a_loss_just_after_a_restart_names_the_line_of_the_restart(path, loss, words):
     text = said(path, f"{STORED}; b boot=5; b {loss}")
 
     assert [it.line for it in check(path).first.steps if "b restarts" in it.text] == [9]
     assert "Look at the code that restarts a node. At run.jsonl:9, b restarts." in text
+    assert f"In its next line, b has lost {words}." in text
     assert "missed the restart" not in text
 
 

@@ -228,22 +228,29 @@ def late_step_down(state: State, recording: Recording) -> str:
 
 
 def early_recorder(violation: Violation, recording: Recording) -> str:
-    """Return advice if the recorder seems to start before a restarting node has set its state. Or return ""."""
+    """Return advice if a restarting node has lost its state, or if the recorder starts too early. Or return ""."""
     state, old = violation.state, violation.state.previous
     if state.forgets_after_restart:
+        loss = stored("In its next line, {node} has lost its log.")
+        if state.term == 0 < old.term:
+            loss = stored("In its next line, {node} has lost its term.")
+            if state.log.last_index == 0 < old.log.last_index:
+                loss = stored("In its next line, {node} has lost its term and its log.")
         text = stored(
-            "At {place}, {node} restarts. In its next line, {node} has lost its term or its log. Check that no code "
-            "overwrites the saved state after the node has read it. Set all values, and then start the recorder."
+            "At {place}, {node} restarts. {loss} Check that no code overwrites the saved state after the node has "
+            "read it. Set all values, and then start the recorder."
         )
-        return state.fill_in(text, place=recording.place(old))
+        return state.fill_in(text, place=recording.place(old), loss=state.fill_in(loss))
     if violation.invariant != "Persistent State" or state.term or state.log.last_index:
         return ""
     for after in (it for it in recording.states if it.previous is state and not it.restarted):
         has_vote = old.vote and (after.term, after.vote, after.role) == (old.term, old.vote, FOLLOWER)
         if has_vote or 0 < old.log.last_index <= after.log.last_index:
             text = stored(
-                "This can be a false alarm: in its next line ({place}), {node} seems to have its saved state again. "
-                "Perhaps the recorder starts too early, before the node reads this state."
+                "Perhaps {node} has saved nothing, or doesn't read its saved state. In its next line ({place}), {node} "
+                "seems to have this state again. But a leader can send the log again, and a candidate can ask for the "
+                "vote again. If {node} does read its state, perhaps the recorder starts too early. "
+                "Then this is a false alarm."
             )
             return state.fill_in(text, place=recording.place(after))
     return ""
