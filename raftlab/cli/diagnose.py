@@ -18,7 +18,8 @@ from raftlab.cli.output import json_time, open_to_read, print_json, say
 from raftlab.core.errors import SeveralClustersError, TraceError
 from raftlab.core.widths import wrap
 from raftlab.language import listed, sentences, shown, tr
-lazy from raftlab.diagnose import Diagnosis, Finding, as_markdown, as_text, diagnose, diagnose_clusters
+lazy from raftlab.diagnose import Finding, as_markdown, as_text, diagnose, diagnose_clusters
+lazy from raftlab.diagnose.own_raft import diagnose_recording
 lazy from raftlab.diagnose.playbook import Action
 lazy from raftlab.diagnose.rendering import with_short_rebuild
 lazy from raftlab.importers.imported import skipped_lines
@@ -61,10 +62,15 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
     Exit code 1 means that the answer reports a broken rule of Raft. For other problems, the exit code is 0. If a
     node's data was lost or replaced, a rule can look broken. In this case, only `raftlab debug` shows it as broken.
     """
+    run = None
     try:
         opened = open_to_read(traces, kind, form)
         _mention_unread(opened)
-        found = diagnose(opened.timeline, traces[0], opened.broken)
+        if opened.timeline.header.is_own_raft:
+            run = SavedResults().add_to(Run(traces[0]))
+            found = diagnose_recording(opened.timeline, traces[0], run.abort)
+        else:
+            found = diagnose(opened.timeline, traces[0], opened.broken)
     except SeveralClustersError as error:
         try:
             clusters = {name: open_to_read(files, kind, form) for name, files in error.clusters.items()}
@@ -72,45 +78,38 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
             raise error from None
         opened = next(iter(clusters.values()))
         found = diagnose_clusters({name: it.timeline for name, it in clusters.items()})
-    header = opened.timeline.header
-    run = SavedResults().add_to(Run(traces[0])) if header.is_own_raft else None
-    if run and run.abort and found.is_broken and len(traces) == 1 and not run.read(*traces).first:
-        found = Diagnosis(None, tr("raftlab finds no broken rule in this recording."))  # See `Answer.after_abort`.
-    if header.is_own_raft and not found.findings and (used := _used_lines(opened)):
+    if run and not found.findings and (used := _used_lines(opened)):
         found = replace(found, headline=f"{found.headline}\n\n{used}")
     if form == "text" and not all_steps:
         found = with_short_rebuild(found)
     if form == "json":
         findings = [_finding(it, opened) for it in found.findings]
-        print_json({"healthy": found.healthy, "findings": findings})
+        print_json(
+            {"healthy": found.healthy, "findings": findings} | ({"warning": found.warning} if found.warning else {})
+        )
     else:
         width = min(120, max(60, shutil.get_terminal_size((120, 24)).columns))
         text = as_markdown(found) if form == "markdown" else as_text(found, width)
         if form == "text" and run and not found.is_broken:
-            say(*_for_own_raft(text, width, run, traces[0]))
+            say(*_wrapped(text if found.warning else _with_result(text, run, traces[0]), width))
         else:
             say(*text.split("\n"))
     if found.is_broken:
         sys.exit(1)
 
 
-def _for_own_raft(text: str, width: int, run: Run, file: str) -> Iterator[str]:
-    """Yield the wrapped lines of an answer without a broken rule. Add the test's saved result, if there is one."""
-    if (abort := run.abort) and abort.place:
-        warning = tr(
-            "Look at this error first. It ends the recording early, so the advice below can blame code that has no bug."
-        )
-        text = f"{sentences(abort.sentence(), warning)}\n\n{text}"
-    elif run.result_sentence:
-        text = f"{text.rstrip()}\n\n{run.result_sentence}"
-        if run.failed:
-            text += "\n" + tr("To see the test's output: {command}", command=shlex.join(["raftlab", "check", file]))
-    else:
-        more = tr(
-            "A recording doesn't show why your test ends. If an exception or a panic ends it, look at that error "
-            "first. To run your test and see its result, run `raftlab check -- YOUR_TEST_COMMAND`."
-        )
-        text = f"{text.rstrip()}\n\n{more}"
+def _with_result(text: str, run: Run, file: str) -> str:
+    """Return the answer with the test's saved result, or with advice on how to get this result."""
+    result = run.result_sentence or tr(
+        "A recording doesn't show why your test ends. If an exception or a panic ends it, look at that error "
+        "first. To run your test and see its result, run `raftlab check -- YOUR_TEST_COMMAND`."
+    )
+    if run.failed:
+        result += "\n" + tr("To see the test's output: {command}", command=shlex.join(["raftlab", "check", file]))
+    return f"{text.rstrip()}\n\n{result}"
+
+
+def _wrapped(text: str, width: int) -> Iterator[str]:
     for line in text.split("\n"):
         indent = "  " if line.startswith("- ") else ""
         yield from wrap(line, width, subsequent_indent=indent, break_long_words=False, break_on_hyphens=False) or [""]

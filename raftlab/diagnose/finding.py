@@ -118,6 +118,8 @@ class Diagnosis(Struct, frozen=True):
     """The files show the end of each trouble, and no node fails at the end."""
     hint: str = ""
     """This part of `headline` names a possible bug at the end of a recording."""
+    warning: str = ""
+    """This text names the panic or the exception that has ended a recording. It comes before all other texts."""
 
     @property
     def is_urgent(self) -> bool:

@@ -5,12 +5,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
+from msgspec.structs import replace
+
 from raftlab.core.events import Event, InvariantBroken, TermAdvanced
 from raftlab.core.model import CRASHED, LEADER, UNKNOWN
 from raftlab.core.times import format_clock
 from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
 from raftlab.diagnose.playbook import Action
 from raftlab.language import sentences, shown, tr
+from raftlab.own_raft.aborts import Abort
 from raftlab.own_raft.advice import advice_for
 from raftlab.own_raft.elections import why_no_leader
 from raftlab.own_raft.facts import Elections, Facts
@@ -21,14 +24,26 @@ from raftlab.trace import Timeline
 from raftlab.view.describe import describe
 
 
-def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
-    """Report the first broken rule. If no rule is broken, report the hints that name a line."""
+def diagnose_recording(timeline: Timeline, name: str, abort: Abort | None = None) -> Diagnosis:
+    """Report the first broken rule. If no rule is broken, report the test's abort and the hints that name a line."""
+    if broken := _broken_rule(timeline, name, abort):
+        return _report(broken)
+    found = _possible_bugs(timeline, name)
+    if not abort:
+        return found
+    advice = tr(
+        "Look at this error first. It ends the recording early, so the advice below can blame code that has no bug."
+    )
+    warning = abort.place and sentences(abort.sentence(), advice)
+    return replace(found, healthy=False if found.findings else None, warning=warning)
+
+
+def _possible_bugs(timeline: Timeline, name: str) -> Diagnosis:
+    """Return the diagnosis of a recording without a broken rule."""
 
     def only_text(*paragraphs: str, healthy: bool | None = None, hint: str = "") -> Diagnosis:
         return Diagnosis(healthy, "\n\n".join(filter(None, paragraphs)), hint=hint)
 
-    if broken := _broken_rule(timeline, name):
-        return _report(broken)
     found = partial(_finding, timeline, name)
     if not timeline.header.nodes:
         return only_text(tr("To see the states of the nodes, also give raftlab the recording of the same run."))
@@ -94,12 +109,15 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
     return only_text(verdict, hint, _markdown(Paragraph(facts.summary(), ends)), guess, healthy=True, hint=hint)
 
 
-def _broken_rule(timeline: Timeline, name: str) -> Finding | None:
+def _broken_rule(timeline: Timeline, name: str, abort: Abort | None) -> Finding | None:
     """Return the first broken rule of Raft, or else contradicting answers to clients, or None."""
     found = partial(_finding, timeline, name)
-    for position in timeline.postings("InvariantBroken"):
-        event = timeline.event(position)
-        if isinstance(event, InvariantBroken) and event.proofs and event.invariant in TEXTS_BY_RULE:
+    events_at = ((at, timeline.event(at)) for at in timeline.postings("InvariantBroken"))
+    broken = {at: it for at, it in events_at if isinstance(it, InvariantBroken)}
+    if abort and [it.may_be_unfinished for it in broken.values()] == [True]:
+        return None
+    for position, event in broken.items():
+        if event.proofs and event.invariant in TEXTS_BY_RULE:
             node = timeline.state(position).nodes.get(event.node or "")
             term, role = (node.current_term, node.role) if node else (UNKNOWN, UNKNOWN)
             events = list(timeline.events(0, len(timeline)))
@@ -108,8 +126,8 @@ def _broken_rule(timeline: Timeline, name: str) -> Finding | None:
             effect = tr("The rule {invariant} says: {sentence}", invariant=name_of_rule, sentence=rule.sentence)
             action = _action(rule.look_at, (rule.advice, *rule.otherwise), rule.checklist)
             return found("broken-rule", _sentence(event.text), effect, event.proofs, position, action)
-    for position in timeline.postings("InvariantBroken"):
-        if isinstance(event := timeline.event(position), InvariantBroken) and event.invariant == "Linearizability":
+    for position, event in broken.items():
+        if event.invariant == "Linearizability":
             effect = tr("The checker Porcupine can't put the requests in an order that explains all answers.")
             reason = tr(
                 "A node must apply the client's entry before it answers. Check that no other entry has taken this "

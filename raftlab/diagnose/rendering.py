@@ -80,7 +80,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
             for paragraph in action.reason.splitlines():
                 add(paragraph, below)
         add("" if number else diagnosis.write_test, "  ")
-    return "\n".join(lines) or diagnosis.headline
+    return "\n\n".join(filter(None, (diagnosis.warning, "\n".join(lines) or diagnosis.headline)))
 
 
 def with_short_rebuild(diagnosis: Diagnosis) -> Diagnosis:
@@ -123,7 +123,7 @@ def as_markdown(diagnosis: Diagnosis) -> str:
             parts += [_once(action.note, noted), _escaped(action.risk), indent(action.command, " " * 4)]
             parts += map(_escaped, action.reason.splitlines())
         parts.append("" if number else _escaped(diagnosis.write_test))
-    return "\n\n".join(filter(None, parts)) or _escaped(diagnosis.headline)
+    return "\n\n".join(filter(None, (_escaped(diagnosis.warning), *(parts or [_escaped(diagnosis.headline)]))))
 
 
 def _with_short_ids(diagnosis: Diagnosis) -> Diagnosis:

@@ -24,7 +24,7 @@ from raftlab.language import sentences, shown, tr
 from raftlab.own_raft.advice import Advice, advice_for
 from raftlab.own_raft.elections import NO_ELECTION_ADVICE
 from raftlab.own_raft.facts import Facts, Table, conflict
-from raftlab.own_raft.notes import NO_LEADER, notes_on, only_lacks_leader
+from raftlab.own_raft.notes import notes_on, only_lacks_leader
 from raftlab.own_raft.paragraph import Paragraph
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
@@ -47,7 +47,7 @@ class Finding(Struct, frozen=True):
     votes: dict[str, tuple[str, ...]] = {}
     is_harmless: bool = False
     has_earlier_cause: bool = False  # The advice begins with an earlier line, which breaks no rule by itself.
-    may_be_unfinished: bool = False  # Only the node's last line is unsaved, so a panic can have prevented the save.
+    may_be_unfinished: bool = False  # See `InvariantBroken`.
 
 
 class Answer(Struct, frozen=True):
@@ -87,13 +87,12 @@ class Answer(Struct, frozen=True):
         return self.broken[0] if self.broken else None
 
     def after_abort(self) -> Answer:
-        """Return the answer without the problems that the test's abort can explain: no leader, or an unsaved change.
+        """Return the answer without the problems that the test's abort can explain.
 
-        A panic can come between a change and its save. Then `defer Unlock()` records the change as unsaved.
-        This breaks no rule, because the node never answers.
+        These problems are an unsaved change, and no leader after only a few elections.
         """
         broken = () if [it.may_be_unfinished for it in self.broken] == [True] else self.broken
-        return replace(self, broken=broken, notes=tuple(it for it in self.notes if not it.text.startswith(NO_LEADER)))
+        return replace(self, broken=broken, notes=tuple(it for it in self.notes if not it.fits_early_end))
 
     def paragraphs(
         self, *, with_facts: bool, has_failed: bool | None = False
@@ -201,10 +200,9 @@ def _findings(recording: Recording, trace: Imported) -> Iterator[Finding]:
         text, state = shown(violation.text), violation.state
         rule = texts_for(event, state.term, is_leader=state.role is LEADER, log=state.log, events=trace.events)
         has_cause = bool(event.late_step_down)
-        is_unsaved = violation.proofs[-1].field == "unsaved"
         yield Finding(
             event.invariant, position, state.line, text, rule, steps, votes, violation.is_harmless, has_cause,
-            may_be_unfinished=is_unsaved and not any(it.previous is state for it in recording.states),
+            event.may_be_unfinished,
         )  # fmt: skip
 
 

@@ -35,6 +35,8 @@ NO_SAVES: Final = tr(
 _LOST_DATA: Final = ("Commit Is Final", "Leader Completeness", "State Machine Safety")
 """If one of these rules breaks, the cluster has lost a committed entry."""
 _MOST_FIELDS: Final = 5
+_MANY_TERMS: Final = 4
+"""Correct code can have no winner in a few terms, but hardly in this many."""
 _UNCHECKED: Final = {
     Assumption.ENTRIES: tr(
         "The field `log` leaves out some entries up to index `last`. So raftlab can't check the rules about logs and "
@@ -150,8 +152,9 @@ def only_lacks_leader(recording: Recording, trace: Imported) -> bool:
 
 def _no_leader(recording: Recording, trace: Imported) -> Paragraph:
     logs, place = {it.node: it.log for it in recording.states}, partial(recording.place_of_event, trace)
-    advice = why_no_leader(Elections(trace.events, logs, recording.has_clock, place))
-    return Paragraph(sentences(NO_LEADER, advice.text), advice.items)
+    elections = Elections(trace.events, logs, recording.has_clock, place)
+    advice, terms = why_no_leader(elections), {it.term for it in elections.starts}
+    return Paragraph(sentences(NO_LEADER, advice.text), advice.items, fits_early_end=len(terms) < _MANY_TERMS)
 
 
 def perhaps_broken(doubt: Doubt) -> str:

@@ -13,6 +13,7 @@ class Paragraph(Struct, frozen=True):
     text: str = ""
     items: tuple[str, ...] = ()
     refusal: TermAdvanced | None = None
+    fits_early_end: bool = False  # Correct code gets this advice, too, if its test ends early.
 
     @staticmethod
     def of(text: str | Paragraph) -> Paragraph:

@@ -1,5 +1,7 @@
 """The advice names the likely cause first, and says only what the recording shows."""
 
+import json
+
 import pytest
 from click.testing import CliRunner
 
@@ -391,6 +393,38 @@ def test_the_diagnosis_begins_with_the_exception_that_has_ended_this_recording(p
 
     assert text.startswith("The test stops with `IndexError` at raft.py:41. Look at this error first") != has_changed
     assert ("YOUR_TEST_COMMAND" in text) == has_changed
+
+
+@pytest.mark.parametrize(
+    ("changes", "advice", "stays"),
+    [
+        (REFUSALS, "write `>=`, not `>`", True),
+        (in_terms(4, starts("a", 200)), "no node that becomes the leader", True),
+        (in_terms(1, f"{starts('a', 200)}; {starts('b', 50)}"), "no node that becomes the leader", False),
+    ],
+)
+def test_after_an_exception_only_many_elections_lead_to_advice_about_elections(path, changes, advice, stays):
+    path.write_text(recording(changes))
+    abort = Abort("cluster.py:5", False, exception="IndexError")
+    write_results([Run("basic", result="failed", stem=str(path.with_suffix("")), abort=abort)], path.parent)
+
+    assert (advice in said(path, changes)) == stays
+
+
+@pytest.mark.parametrize("changes", [STORED, REFUSALS, f"{STORED}; c term=1; c log=1 unsaved=true"])
+def test_each_format_of_the_diagnosis_names_the_panic(path, changes):
+    path.write_text(recording(changes))
+    abort = Abort("raft.go:41", False)
+    write_results([Run("basic", result="failed", stem=str(path.with_suffix("")), abort=abort)], path.parent)
+
+    text, markdown, document = (
+        CliRunner().invoke(main, ["diagnose", str(path), "--format", it]).stdout for it in ("text", "markdown", "json")
+    )
+
+    for it in (text, markdown, json.loads(document)["warning"]):
+        assert it.startswith("The test panics at raft.go:41. Look at this error first.")
+    assert "raftlab finds no broken rule" in markdown
+    assert not json.loads(document)["healthy"]
 
 
 @pytest.mark.parametrize("result", ["failed", "passed"])

@@ -91,9 +91,11 @@ class InvariantBroken(Event, frozen=True, gc=False):
     `has_new_snapshot` means that the node's snapshot index rises in the line that breaks the rule.
     `late_step_down` has advice if the wrong entry can come from an old leader that has stepped down late.
     `commit_at_restart` has advice if a commit index in the proofs has risen at a restart.
-    `early_recorder` has advice if the recorder seems to start before a restarting node has set its state.
+    `early_recorder` has advice if a restarting node has lost its state, or if the recorder starts too early.
     `lost_snapshot` and `moved_entries` have advice if a node's snapshot has gone wrong in this line or an earlier one.
     If two copies of an entry have different commands, `different_command` is the command in the second copy.
+    `may_be_unfinished` means that the unsaved change is in the node's last line. A panic can come between a change and
+    its save, and `defer Unlock()` then records the change. This breaks no rule, because the node never answers.
     """
 
     weight = ALARM
@@ -114,6 +116,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     lost_snapshot: str = ""
     moved_entries: str = ""
     early_recorder: str = ""
+    may_be_unfinished: bool = False
 
     @property
     def is_about_kept_entry(self) -> bool:

@@ -138,6 +138,7 @@ class _Trace:
             term = state.log.snapshot_term if is_about_snapshot_term else 0
             lacks_vote = state.previous.role is CANDIDATE and state.vote not in (None, state.node)
             old = tuple(it.state.node for it in violation.proofs if it.field == "vote" and it.state.term < state.term)
+            is_unsaved = violation.proofs[-1].field == "unsaved"
             self.emit(
                 e.InvariantBroken, last, invariant=violation.invariant, text=text, proofs=tuple(proofs),
                 index=violation.index, snapshot_term=term, lacks_own_vote=lacks_vote, voters_from_older_terms=old,
@@ -148,6 +149,7 @@ class _Trace:
                 early_recorder=early_recorder(violation, self._recording),
                 lost_snapshot=lost_snapshot(violation, self._recording),
                 moved_entries=moved_entries(violation, self._recording),
+                may_be_unfinished=is_unsaved and not any(it.previous is state for it in self._recording.states),
             )  # fmt: skip
         self._log_events[id(state)] = next((at for at in range(start, last) if appended_by(self.events[at])), last)
 
