@@ -737,7 +737,7 @@ def test_a_redirect_stays_in_the_picture() -> None:
         ("removed-leader", "n4 confirms", "get `z=3` from n1. n1 sent `z=3` before it stepped down."),
         ("bridge-partition", "leader of term 3", "the scenario skips the rest of its plan."),
         ("bridge-partition", "leader of term 3", "In term 5, n3 tried and didn't win."),
-        ("bridge-partition", "leader of term 3", "n1 has only 1 of 3 votes. n1 has started term 5."),
+        ("bridge-partition", "leader of term 3", "1 of 3 votes. n1 hasn't heard of term 6, so it starts only term 5."),
         ("bridge-partition", "leader of term 3", "The missing entries have reached n3."),
     ],
 )
@@ -766,3 +766,9 @@ def test_the_caption_of_a_request_has_room_for_the_skipped_plan() -> None:
 
     assert "skips the rest of its plan" in scene.reason
     assert fits_one_line(scene.sentence, scene.reason)
+
+
+def test_followers_that_keep_up_with_a_busy_leader_miss_no_entries() -> None:
+    last = presenter_after("constrained-election", "n5 reaches n2", "w").player.show.beats[-1]
+
+    assert (last.sentence, last.reason) == ("n1 leads. It gets no answers from n5.", "")

@@ -105,10 +105,12 @@ def _voters_state(timeline: Timeline, commits: Commits, position: int) -> tuple[
 
 
 def who_caught_up(before: Picture, after: Picture) -> str:
-    """Name the followers whose logs grow from one picture to the next. Return "" if there is no such follower."""
+    """Name the followers that were behind the leader `before`, and have these entries `after`. Otherwise return ""."""
     had = {it.name: it.log[-1].index for it in before.rows if it.log}
+    leader = max((it for it in after.rows if it.role == "leader"), key=lambda it: it.term or 0, default=None)
+    goal = had.get(leader.name, 0) if leader else 0
     followers = (it for it in after.rows if it.role == "follower" and it.log)
-    names = [it.name for it in followers if it.log[-1].index > had.get(it.name, 0)]
+    names = [it.name for it in followers if had.get(it.name, 0) < goal <= it.log[-1].index]
     return tr("The missing entries have reached {nodes}.", nodes=listed(names)) if names else ""
 
 

@@ -12,7 +12,7 @@ from raftlab.core.quorum import counted_voters, uncounted_voters, voters_of
 from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.reach import commits_lists_first, config_of, has_majority, members, messages_on_their_way, runs
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.beat_families import ElectionBeat, ElectionResult, StepDown
+from raftlab.scene.story.beat_families import ElectionBeat, ElectionResult, SplitVote, StepDown
 from raftlab.scene.words import list_or_count
 from raftlab.view.voter_words import count_words, need_words
 
@@ -214,6 +214,18 @@ def _why_nobody_wins(timeline: Timeline, term: int, end: int) -> str:
     return tr("Nobody has enough votes.")
 
 
+def why_term_is_old(cluster: Cluster, node: str, term: int) -> str:
+    """If a candidate starts a term that is too low or already has a leader, say why. Otherwise return ""."""
+    highest, leader = max(it.current_term for it in cluster.nodes.values()), cluster.leader()
+    if term < highest:
+        text = tr("{node} hasn't heard of term {highest}, so it starts only term {term}.")
+        return text.format(node=node, highest=highest, term=term)
+    if leader is None or leader.current_term != term:
+        return ""
+    text = tr("{node} starts term {term}. It doesn't know that {winner} won this term.")
+    return text.format(node=node, term=term, winner=leader.name)
+
+
 def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -> None:
     """If `beats` skip terms that nobody wins, name the candidates of these terms in the next election's reason.
 
@@ -222,6 +234,7 @@ def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -
     won = won_terms(timeline)
     starts = {at: _term_at(timeline, at) for at in timeline.postings("BecameCandidate") if at > action}
     shown_term = max(it.current_term for it in timeline.state(action).nodes.values())
+    unshown = {(timeline.event(at).node, term): at for at, term in starts.items()}
     for beat in (it for it in beats if it.is_about("elect.")):
         earlier = {at: term for at, term in starts.items() if at < beat.position}
         # The terms `first` to `last` have had no beat and no winner.
@@ -234,7 +247,10 @@ def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -
                 text = tr("In terms {first} to {last}, {nodes} tried and didn't win.")
             nodes = list_or_count(sorted(losers))
             beat.reason = sentences(beat.reason, text.format(first=first, last=last, nodes=nodes))
-        elif beat.is_about("elect.lost") and beat.term != shown_term and beat.term in earlier.values():
-            start = tr("{node} has started term {term}.", node=beat.node, term=beat.term)
-            beat.reason = sentences(start, beat.reason)
-        shown_term = max(shown_term, beat.term - beat.is_about("elect.again"))  # "Asks again" shows no result.
+        elif beat.is_about("elect.lost") and (start := unshown.get((beat.node, beat.term))):
+            news = tr("{node} has started term {term}.", node=beat.node, term=beat.term)
+            beat.reason = why_term_is_old(timeline.state(start), beat.node, beat.term) or sentences(news, beat.reason)
+        for node in beat.votes_by_candidate if isinstance(beat, SplitVote) else [beat.node]:
+            unshown.pop((node, beat.term), None)
+        if not beat.is_about("elect.again"):  # "Asks again" shows no result.
+            shown_term = max(shown_term, beat.term)

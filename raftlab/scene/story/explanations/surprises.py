@@ -17,7 +17,7 @@ from raftlab.scene.measure import fits_one_line
 from raftlab.scene.reach import config_of, has_majority, messages_on_their_way, reached, runs, sides
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.beat_families import Commit, ElectionResult
-from raftlab.scene.story.explanations.lost_terms import won_terms
+from raftlab.scene.story.explanations.lost_terms import why_term_is_old, won_terms
 from raftlab.scene.words import entry_name, list_or_count
 from raftlab.trace.looking_back import causing_arrival
 from raftlab.view.clauses import capital
@@ -90,7 +90,7 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: 
         if isinstance(beat, ElectionResult) and beat.is_about("elect.win"):
             explain_newer_log(timeline, beat)
         elif beat.is_about("elect.start"):
-            beat.reason = _why_term_is_old(timeline.state(beat.position), beat.node, beat.term) or beat.reason
+            beat.reason = why_term_is_old(timeline.state(beat.position), beat.node, beat.term) or beat.reason
         elif beat.is_about("down.quorum"):
             if _is_repaired(timeline.state(action), timeline.state(beat.position), beat.node):
                 beat.reason = sentences(beat.reason, tr("The repair came too late."))
@@ -208,18 +208,6 @@ def explain_newer_log(timeline: Timeline, win: ElectionResult) -> None:
             text = tr("{voter} has more entries. But {node}'s log is newer, because its last entry has a higher term.")
         win.reason = text.format(voter=voter.name, node=winner.name)
         win.look.marked = Marks(compared=(winner.name, voter.name))
-
-
-def _why_term_is_old(cluster: Cluster, node: str, term: int) -> str:
-    """If a candidate starts a term that is too low or already has a leader, say why. Otherwise return ""."""
-    highest, leader = max(it.current_term for it in cluster.nodes.values()), cluster.leader()
-    if term < highest:
-        text = tr("{node} hasn't heard of term {highest}, so it starts only term {term}.")
-        return text.format(node=node, highest=highest, term=term)
-    if leader is None or leader.current_term != term:
-        return ""
-    text = tr("{node} starts term {term}. It doesn't know that {winner} won this term.")
-    return text.format(node=node, term=term, winner=leader.name)
 
 
 def _explain_unknown_commit(timeline: Timeline, fault: Beat) -> None:
