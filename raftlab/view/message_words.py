@@ -170,15 +170,14 @@ def _append_parts(message: m.AppendEntries) -> tuple[str, str]:
 
 
 def _append_answer(message: m.AppendEntriesReply) -> str:
-    if message.success:
-        matched = message.match_index
-        if matched and matched is not UNKNOWN:
-            return tr("ok, our logs match up to entry {index}", index=matched)
-        # Don't say "ok": etcd also sends such an answer to an old leader, only to tell it the higher term.
+    matched, rejected, conflict = message.match_index, message.rejected_index, message.conflict_index
+    if message.success and matched and matched is not UNKNOWN:
+        return tr("ok, our logs match up to entry {index}", index=matched)
+    # Don't say "ok" or "no": etcd sends an old leader an answer without an index, only to tell it the higher term.
+    if message.success or not rejected:
         return by_term(message.term or None, tr("my term is {term}"), tr("I got your message"))
     # A follower also refuses a message with an old term. So mention its log only if there is a conflict index.
-    rejected, conflict = message.rejected_index, message.conflict_index
-    if rejected and rejected is not UNKNOWN and conflict and conflict is not UNKNOWN:
+    if rejected is not UNKNOWN and conflict and conflict is not UNKNOWN:
         return tr("no, entry {index} is missing or different in my log", index=rejected)
     return by_term(
         message.term or None, tr("no, I refuse this message (my term is {term})"), tr("no, I refuse this message")

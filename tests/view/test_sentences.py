@@ -10,7 +10,6 @@ from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN, Entry
 from raftlab.core.machine import Change, Result
 from raftlab.core.model import Config, DiskModel
-from raftlab.importers.etcd.messages import bare_message
 from raftlab.view.describe import describe, mark_section, rule_of, section
 from raftlab.view.message_words import entry_text, message_label
 from tests.view.samples import CONFIG_ENTRY
@@ -244,12 +243,8 @@ def test_a_command_is_told_as_it_was_given(command: c.AnyCommand, said: str) -> 
             e.MessageSent(40, "n2", None, None, "n1", m.AppendEntriesReply(3, False, 0, 1)),
             'n2 answers n1: "no, I refuse this message (my term is 3)".',
         ),
-        (
-            e.MessageSent(40, "n2", None, None, "n1", m.AppendEntriesReply(3, False, 0, 0)),
-            'n2 answers n1: "no, I refuse this message (my term is 3)".',
-        ),
         (  # A real node's log line shows only the kind of the answer and its higher term.
-            e.MessageReceived(40, "n3", None, None, "n1", bare_message("MsgAppResp", 6)),
+            e.MessageReceived(40, "n3", None, None, "n1", m.AppendEntriesReply(6)),
             'n3 receives an answer from n1: "my term is 6".',
         ),
         (
@@ -257,7 +252,7 @@ def test_a_command_is_told_as_it_was_given(command: c.AnyCommand, said: str) -> 
             'n2 answers n1: "no, entry 4 is missing or different in my log".',
         ),
     ],
-    ids=["an old term", "a log that differs", "an unnamed entry", "an answer", "index 0", "only a term", "a conflict"],
+    ids=["an old term", "a log that differs", "an entry that no log names", "an answer", "only a term", "a conflict"],
 )
 def test_a_refusal_names_a_reason_only_if_it_is_known(event: e.Event, said: str) -> None:
     """A heartbeat has no entries, and only a conflict index shows that the log was the reason."""

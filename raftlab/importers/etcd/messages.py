@@ -90,7 +90,5 @@ def message_of(
 
 def bare_message(kind: str, term: int) -> m.AnyMessage:
     """Return a message with only a kind and a term. Other fields keep their defaults: unknown, or "no"."""
-    if kind == "MsgAppResp":  # etcd tells an old leader the higher term in an answer that refuses nothing.
-        return message_of(kind, term, 0, 0)
     known = _MESSAGES.get(kind)
     return m.OtherMessage(term, kind) if known is None else known(term)
