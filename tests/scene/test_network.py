@@ -13,8 +13,8 @@ from raftlab.scene.details.links import with_network, with_working_links
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.drawing.network import draw_network
 from raftlab.scene.picture import Picture, Row
+from raftlab.scene.shapes import Box, Circle, Text
 from raftlab.scene.shapes import Path as Line
-from raftlab.scene.shapes import Text
 from raftlab.scene.show import Show
 from raftlab.session import Lane
 from tests.scene.shows import show
@@ -74,6 +74,16 @@ def test_the_map_stays_in_one_place(name: str) -> None:
     pictures = (it for it in ends if not it.is_asked)  # A question's options take the map's room.
 
     assert len({draw_network(Drawing(DARK).painting(it))[0] for it in pictures}) == 1
+
+
+@pytest.mark.parametrize("name", [RING, "bridge-partition"])
+def test_all_nodes_are_inside_the_map(name: str) -> None:
+    ground, *shapes = draw_network(Drawing(DARK).painting(show(name).act(1).end))
+
+    lowest = max(it.y + it.radius for it in shapes if isinstance(it, Circle))
+
+    assert isinstance(ground, Box)
+    assert lowest < ground.y + ground.height
 
 
 def test_the_links_of_a_ring_do_not_cross() -> None:
