@@ -68,7 +68,7 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
         _mention_unread(opened)
         if opened.timeline.header.is_own_raft:
             run = SavedResults().add_to(Run(traces[0]))
-            found = diagnose_recording(opened.timeline, traces[0], run.abort)
+            found = diagnose_recording(opened.timeline, traces[0], run.abort, has_failed=run.failed)
         else:
             found = diagnose(opened.timeline, traces[0], opened.broken)
     except SeveralClustersError as error:
@@ -99,11 +99,12 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
 
 
 def _with_result(text: str, run: Run, file: str) -> str:
-    """Return the answer with the test's saved result, or with advice on how to get this result."""
-    result = run.result_sentence or tr(
-        "A recording doesn't show why your test ends. If an exception or a panic ends it, look at that error "
-        "first. To run your test and see its result, run `raftlab check -- YOUR_TEST_COMMAND`."
+    """Return the answer with the test's saved result. If there is no usable result, say how to get one."""
+    unknown = tr(
+        "A recording doesn't show why your test ends. If your test stops with an exception or a panic, look at that "
+        "error first. To run your test and see its result, run `raftlab check -- YOUR_TEST_COMMAND`."
     )
+    result = run.result_error or run.result_sentence or unknown
     if run.failed:
         result += "\n" + tr("To see the test's output: {command}", command=shlex.join(["raftlab", "check", file]))
     return f"{text.rstrip()}\n\n{result}"

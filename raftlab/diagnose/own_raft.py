@@ -24,21 +24,27 @@ from raftlab.trace import Timeline
 from raftlab.view.describe import describe
 
 
-def diagnose_recording(timeline: Timeline, name: str, abort: Abort | None = None) -> Diagnosis:
-    """Report the first broken rule. If no rule is broken, report the test's abort and the hints that name a line."""
-    if broken := _broken_rule(timeline, name, abort):
-        return _report(broken)
-    found = _possible_bugs(timeline, name)
+def diagnose_recording(
+    timeline: Timeline, name: str, abort: Abort | None = None, *, has_failed: bool = False
+) -> Diagnosis:
+    """Report the test's abort and the first broken rule. If no rule is broken, report the hints that name a line.
+
+    `has_failed` is true only if raftlab knows that the test has failed.
+    """
+    broken = _broken_rule(timeline, name, abort)
+    found = _report(broken) if broken else _possible_bugs(timeline, name, has_failed=has_failed)
     if not abort:
         return found
     advice = tr(
         "Look at this error first. It ends the recording early, so the advice below can blame code that has no bug."
     )
+    if broken:
+        advice = tr("This run also breaks a rule. One bug can cause both problems.")
     warning = abort.place and sentences(abort.sentence(), advice)
     return replace(found, healthy=False if found.findings else None, warning=warning)
 
 
-def _possible_bugs(timeline: Timeline, name: str) -> Diagnosis:
+def _possible_bugs(timeline: Timeline, name: str, *, has_failed: bool) -> Diagnosis:
     """Return the diagnosis of a recording without a broken rule."""
 
     def only_text(*paragraphs: str, healthy: bool | None = None, hint: str = "") -> Diagnosis:
@@ -97,7 +103,7 @@ def _possible_bugs(timeline: Timeline, name: str) -> Diagnosis:
         return only_text(verdict, _markdown(why), hint=_markdown(why))
     facts = Facts(events, logs, timeline.header.has_real_times, place)
     advice = advice_for(facts)
-    hint, guess = advice.before_facts(has_failed=None), advice.after_facts(has_failed=None)
+    hint, guess = advice.before_facts(has_failed or None), advice.after_facts(has_failed=None)
     ends = tuple(
         tr("{node} ends with commit index {commit} and last log index {index}.", node=node, commit=commit, index=index)
         for node, commit, index in facts.end_table(commits)

@@ -80,7 +80,8 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
             for paragraph in action.reason.splitlines():
                 add(paragraph, below)
         add("" if number else diagnosis.write_test, "  ")
-    return "\n\n".join(filter(None, (diagnosis.warning, "\n".join(lines) or diagnosis.headline)))
+    warning = "\n".join(wrap(diagnosis.warning, width, break_long_words=False, break_on_hyphens=False))
+    return "\n\n".join(filter(None, (warning, "\n".join(lines) or diagnosis.headline)))
 
 
 def with_short_rebuild(diagnosis: Diagnosis) -> Diagnosis:

@@ -34,7 +34,9 @@ _SEARCHED_BYTES: Final = 1_000_000
 _RESULT_TEXTS: Final = {
     "passed": tr("The test {test} has passed in this run."),
     "failed": tr("The test {test} has failed in this run."),
-    "timeout": tr("{test} didn't end in time. Look for a deadlock, or give the test more time with --timeout."),
+    "timeout": tr(
+        "{test} didn't end in time. Look for a deadlock, or give the test more time with `raftlab check --timeout`."
+    ),
 }
 
 

@@ -32,7 +32,7 @@ from raftlab.core.operations import Put, parse
 from raftlab.core.quorum import configuration
 from raftlab.language import tr, tr_as
 from raftlab.session.changes import typed_duration_us
-from raftlab.sim.command_checks import check, resolve
+from raftlab.sim.command_checks import check, resolve, why_useless
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -244,6 +244,8 @@ def _node_note(cluster: Cluster, name: str, node: str) -> str:
     """Return a short reason against an action, or "". The reason has no subject, because it follows the node's name."""
     if name in ("timer", "snapshot") and cluster.nodes[node].status is not UP:
         return tr("doesn't run")
+    if name == "snapshot" and why_useless(cluster, TakeSnapshot(node)):
+        return tr("has applied no new entries")
     if name == "timer" and cluster.nodes[node].role is LEADER:
         return tr("is a leader already")
     if name == "transfer":

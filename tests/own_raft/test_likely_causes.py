@@ -11,7 +11,7 @@ from raftlab.diagnose import diagnose
 from raftlab.own_raft.aborts import Abort
 from raftlab.own_raft.answer import check
 from raftlab.own_raft.results import write_results
-from raftlab.own_raft.runs import Run
+from raftlab.own_raft.runs import RESULTS, RUNNING, Run
 from raftlab.session import open_traces
 from raftlab.tui.debug import details
 from tests.own_raft.lines import AGAIN, ELECTED, EMPTY, SECOND, STORED, UNREST, recording
@@ -392,7 +392,7 @@ def test_the_diagnosis_begins_with_the_exception_that_has_ended_this_recording(p
     text = said(path, OLD_LEADER_AND_STUCK_FOLLOWER, "diagnose")
 
     assert text.startswith("The test stops with `IndexError` at raft.py:41. Look at this error first") != has_changed
-    assert ("YOUR_TEST_COMMAND" in text) == has_changed
+    assert ("has changed since raftlab saved the test's result" in text) == has_changed
 
 
 @pytest.mark.parametrize(
@@ -437,6 +437,45 @@ def test_the_diagnosis_ends_with_the_saved_result_of_the_test(path, result):
     assert f"The test basic has {result} in this run." in text
     assert (f"raftlab check {path}" in text) == (result == "failed")
     assert "YOUR_TEST_COMMAND" not in text
+
+
+@pytest.mark.parametrize(("file", "error"), [(RUNNING, "has not finished writing"), (RESULTS, "raftlab can't read")])
+def test_the_diagnosis_says_why_it_cannot_use_the_saved_result(path, file, error):
+    path.write_text(recording(UNREST))
+    write_results([Run("basic", check(path), result="passed", stem=str(path.with_suffix("")))], path.parent)
+    path.with_name(file).write_text("?")
+
+    text = said(path, UNREST, "diagnose")
+
+    assert error in text
+    assert "has passed" not in text
+
+
+@pytest.mark.parametrize("result", ["failed", "timeout", ""])
+def test_the_diagnosis_asks_whether_the_test_has_failed_only_if_it_does_not_know(path, result):
+    path.write_text(recording(STORED))
+    if result:
+        write_results([Run("basic", result=result, stem=str(path.with_suffix("")))], path.parent)
+
+    text = said(path, STORED, "diagnose")
+
+    assert "Check the code that increases the leader's commit index." in text
+    assert ("only if your test has failed" in text) == (not result)
+    assert ("`raftlab check --timeout`" in text) == (result == "timeout")
+
+
+@pytest.mark.parametrize("unsaved", ["", "; c log=1 unsaved=true"])
+def test_the_diagnosis_names_both_an_exception_and_a_rule_that_is_really_broken(path, unsaved):
+    path.write_text(recording(f"{STORED}; b vote=c; c term=1{unsaved}"))
+    abort = Abort("raft.py:41", False, exception="KeyError")
+    write_results([Run("basic", result="failed", stem=str(path.with_suffix("")), abort=abort)], path.parent)
+
+    result = CliRunner().invoke(main, ["diagnose", str(path)], env={"COLUMNS": "80"})
+
+    assert result.stdout.startswith("The test stops with `KeyError` at raft.py:41. This run also breaks a rule.")
+    assert len(result.stdout.splitlines()[0]) <= 80
+    assert "The rule Vote Once says" in result.stdout
+    assert result.exit_code == 1
 
 
 @pytest.mark.parametrize("has_abort", [False, True])

@@ -13,6 +13,7 @@ from raftlab.core.scenario import Scheduled, StoryLine
 from raftlab.documents.scenario import read_scenario
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
+from raftlab.scene.story.observers import find_beats
 from raftlab.session import Lane, open_scenario
 from raftlab.session.opening import scenario_names
 from raftlab.trace import Timeline
@@ -582,6 +583,34 @@ script:
 )
 def test_a_sentence_tells_what_is_new_since_the_last_one(name: str, kind: str, sentences: list[str]) -> None:
     assert [beat.sentence for beat in show(name).beats if beat.kind == kind] == sentences
+
+
+def test_many_wins_mention_a_failed_election_only_if_there_is_one() -> None:
+    script = "{at: 0s, timer: {node: n1, after: 20ms}}, {at: 1s, link: {from: n1, to: n3, both: true, cut: true}}"
+    lane = Lane.begin(read_scenario(f"{{nodes: 3, seed: 1, script: [{script}]}}", "a", "a.yaml"))
+    lane.move_to(4_000_000)
+
+    beats = (*tell(lane.timeline).beats, *show("one-way-partition").beats)
+
+    assert [it.reason for it in beats if it.is_about("elect.many")] == [
+        "Each election raises the term. The term is 12 now.",
+        "Each election raises the term, even a failed one. The term is 16 now.",
+    ]
+
+
+def test_a_leader_does_not_count_itself_for_an_older_list_before_its_own_entry_is_on_its_disk() -> None:
+    script = (
+        "{at: 0s, timer: {node: n1, after: 20ms}}, {at: 400ms, propose: x=1}, {at: 500ms, members: [n2, n3, n4]}, "
+        "{at: 510ms, crash: n1}, {at: 600ms, timer: {node: n2, after: 1ms}}, "
+        "{at: 620ms, disk: {node: n2, fsync: 100ms}}"
+    )
+    text = f"{{nodes: 4, seed: 1, parameters: {{membership: single}}, script: [{script}]}}"
+    lane = Lane.begin(read_scenario(text, "a", "a.yaml"))
+    lane.move_to(1_000_000)
+
+    beats = find_beats(lane.timeline, 0, len(lane.timeline)).beats
+
+    assert [(it.node, it.voters) for it in beats if it.is_about("conf.done")] == [("n2", ["n3", "n4"])]
 
 
 def test_nodes_with_an_older_list_of_voters_can_still_be_a_majority() -> None:

@@ -761,6 +761,13 @@ def test_the_commit_of_an_older_list_of_voters_counts_the_entry_of_the_leaders_t
     assert (scene.after.lit, [it.term for it in scene.after.bars]) == (3, [2])
 
 
+def test_the_teacher_learns_why_a_node_takes_no_snapshot() -> None:
+    presenter = presenter_after("bridge-partition", "", "m 5 3")
+
+    assert "has applied no new entries" in presenter.reply.message
+    assert not presenter.player.has_acted
+
+
 def test_the_caption_of_a_request_has_room_for_the_skipped_plan() -> None:
     scene = scene_after("bridge-partition", "leader of term 2", "w")
 

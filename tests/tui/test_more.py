@@ -97,7 +97,8 @@ async def test_without_a_leader_there_is_nobody_to_ask() -> None:
 
         assert "needs a leader" in line(app, "hand over")
         assert "this action needs a leader" in line(app, "change the membership")
-        assert "A snapshot replaces old entries." in line(app, "take a snapshot")
+        assert "no node can do this now" in line(app, "take a snapshot")
+        assert "A disk saves nothing for a while." in line(app, "stop a disk")
 
 
 async def test_who_leads_and_who_is_crashed_says_why_it_cant_be_chosen() -> None:

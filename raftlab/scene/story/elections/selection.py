@@ -36,16 +36,19 @@ def with_merged_wins(possible: list[Beat], faults: Sequence[int]) -> list[Beat]:
             merged = range(last_shown.position + 1, last.position + 1)
             kinds = ("elect.", "down.", "entry.", "log.", "pre.")
             possible = [it for it in possible if not (it.position in merged and it.is_about(*kinds))]
-            possible.append(_many_wins(last, count, last.at_us - last_shown.at_us))
+            possible.append(_many_wins(last, count, last_shown))
     return sorted(possible, key=lambda beat: beat.position)
 
 
-def _many_wins(last: ElectionResult, count: int, duration_us: int) -> ManyWins:
-    """Return the beat for `count` wins. It has the picture of the `last` one."""
-    seconds = max(1, round(duration_us / 1e6))
+def _many_wins(last: ElectionResult, count: int, last_shown: ElectionResult) -> ManyWins:
+    """Return the beat for the `count` wins after `last_shown`. It has the picture of the `last` one."""
+    seconds = max(1, round((last.at_us - last_shown.at_us) / 1e6))
+    reason = tr("Each election raises the term. The term is {term} now.", term=last.term)
+    if last.term - last_shown.term > count:
+        reason = tr("Each election raises the term, even a failed one. The term is {term} now.", term=last.term)
     draft = Draft(
         tr("Within {seconds} s, the nodes elect a leader {count} more times.", seconds=seconds, count=count),
-        tr("Each election raises the term, even a failed one. The term is {term} now.", term=last.term),
+        reason,
     )
     return ManyWins(
         "elect.many", last.position, last.at_us, node=last.node, term=last.term, config=last.config,
