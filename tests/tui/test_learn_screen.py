@@ -251,7 +251,7 @@ async def test_after_the_last_step_the_lesson_ends_visibly() -> None:
         await pilot.press("s")
         await told(app, pilot)
 
-        assert "next lesson" in words_in(app, "#keys") or "finish" in words_in(app, "#keys")
+        assert "enter leave the lesson" in words_in(app, "#keys")
 
 
 async def test_leaving_keeps_progress() -> None:
