@@ -383,9 +383,7 @@ class Evidence:
         began_us = self.history.began_us(sign)
         # A wait for a locked database is a finding of its own, which already tells why the start took long.
         if began_us < sign.at_us and not self.history.waits_for_a_lock(sign.node, sign.at_us):
-            text = sentences(
-                text, tr("The start took a while: the process already began at {time}.", time=self.time(began_us))
-            )
+            text = sentences(text, tr("Its process has been running since {time}.", time=self.time(began_us)))
         return ProofStep(text, proof if origin else sign.position, at_us, when, file, line)
 
     def span(self, time_us: int) -> str:

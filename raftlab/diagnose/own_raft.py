@@ -35,12 +35,10 @@ def diagnose_recording(
     found = _report(broken) if broken else _possible_bugs(timeline, name, has_failed=has_failed)
     if not abort:
         return found
-    advice = tr(
-        "Look at this error first. It ends the recording early, so the advice below can blame code that has no bug."
-    )
+    advice = tr("Look at this error first. It ends the recording early, so even a correct Raft can look stuck.")
     if broken:
         advice = tr("This run also breaks a rule. One bug can cause both problems.")
-    warning = abort.place and sentences(abort.sentence(), advice)
+    warning = sentences(abort.sentence() if abort.place else tr("The test stops with an error."), advice)
     return replace(found, healthy=False if found.findings else None, warning=warning)
 
 

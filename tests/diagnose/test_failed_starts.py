@@ -100,7 +100,7 @@ def test_a_slow_start_has_the_time_at_which_its_process_began(
     said = as_text(diagnosed(leader_log(tmp_path, *lines)), 1000)
 
     assert f"At 02:00:{began}, it started without this error" in said
-    assert (f"The start took a while: the process already began at 02:00:{began}" in said) == (began < 47)
+    assert (f"Its process has been running since 02:00:{began}" in said) == (began < 47)
 
 
 def test_chown_gets_no_path_from_a_log_file(tmp_path: Path) -> None:

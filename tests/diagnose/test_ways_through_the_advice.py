@@ -197,7 +197,7 @@ def test_the_advice_checks_a_silent_process_only_once() -> None:
 
 
 def test_the_way_to_repeat_the_writes_has_its_own_line() -> None:
-    assert re.search(r"each newer one in its place.*\n.*\n.*\n +To run the script", answer("no-databases"))
+    assert re.search(r"and repeat the step.*\n.*\n.*\n +To run the script", answer("no-databases"))
 
 
 @pytest.mark.parametrize("words", ["has been compacted", "PreVote", "lost its role", "log was behind"])

@@ -541,7 +541,18 @@ def test_a_state_that_returns_after_an_empty_restart_points_to_the_recorder(path
 def test_a_log_that_returns_after_an_empty_restart_points_first_to_a_real_loss(path):
     text = said(path, f"{STORED}; a commit=1; b {EMPTY}; b term=1 log=1")
 
-    assert text.index("b has saved nothing") < text.index("send the log again") < text.index("starts too early")
+    assert text.index("b has really lost it") < text.index("starts too early")
+
+
+def test_another_log_after_an_empty_restart_does_not_point_to_the_recorder(path):
+    assert "starts too early" not in said(path, f"{STORED}; b {EMPTY}; b term=2 log=2")
+
+
+def test_the_diagnosis_names_a_panic_without_a_place(path):
+    path.write_text(recording(STORED))
+    write_results([Run("basic", result="failed", stem=str(path.with_suffix("")), abort=Abort("", False))], path.parent)
+
+    assert said(path, STORED, "diagnose").startswith("The test stops with an error.")
 
 
 def test_a_recorder_that_starts_too_early_does_not_look_like_several_tests(path):

@@ -1113,7 +1113,7 @@ def test_a_caption_says_why_a_candidate_tries_a_term_that_has_a_leader() -> None
     press(it, "w")
 
     start = next(beat for beat in it.player.show.beats if beat.kind == "elect.start")
-    assert start.reason.endswith("s4 starts term 4. It doesn't know that s1 won this term.")
+    assert start.reason.endswith("s4 has started term 4, but s1 has already won this term.")
 
 
 @pytest.mark.parametrize("step", [5, 14])

@@ -209,7 +209,7 @@ def test_nobody_commits_the_joint_entry_if_two_new_voters_crash_at_the_question(
     [
         ("no longer counts itself", "/ 1 2 3 enter", "n1"),
         ("store entry 4", "1 c", "n1"),
-        ("with n2 and n3 as voters", "", "n1"),
+        ("So n2 and n3 still count", "", "n1"),
         ('confirm "new"', "", "n1 n2 n3"),
     ],
 )
@@ -220,7 +220,7 @@ def test_the_leader_gets_its_dashed_ring_before_the_other_old_voters(caption: st
 
 
 def test_the_old_voters_are_not_pale_while_the_caption_is_about_them() -> None:
-    rows = scene_after("joint-consensus", "with n2 and n3 as voters", "").after.rows
+    rows = scene_after("joint-consensus", "So n2 and n3 still count", "").after.rows
 
     assert not any(it.is_dim for it in rows)
 

@@ -384,7 +384,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
           risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
-            Here, OLD_DIR is a list of old directories, one for each node: `dir1 dir2 dir3`. Include damaged directories, too. Does a node have several old directories? Then first put only its oldest one into the list. Repeat this step with each newer one in its place.
+            Here, OLD_DIR is a list of old directories, one for each node: `dir1 dir2 dir3`. Include damaged directories, too. Does a node have several old directories? Then first put only its oldest one into the list. Later, replace this directory with the next newer one, and repeat the step.
             Here, DB is the file from which you have restored.
             Read the notes that raftlab prints: the script can skip confirmed writes. For Kubernetes, skip this step: raftlab can't repeat its transactions.
             To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
@@ -585,8 +585,8 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - text: "{?!start.restored}Find out why the data was missing. Common causes are a new machine, a wrong volume, or an old backup."
   old-data: *lost-data
   wiped:
-    - text: "{?!voted_empty}Look for {node}'s old data, and make a backup of it. If {node} has followed a leader since its empty start, go on with the next steps. Otherwise correct `--data-dir` or the mount, restart {node}, and skip the next steps."
-      reason: "After {node} has followed a leader, it could crash with the old data. If you find no old data, also go on with the next steps."
+    - text: "{?!voted_empty}Look for {node}'s old data. If you find none, or if {node} has followed a leader since its empty start, go on with the next step. Otherwise make a backup of the old data. Then correct `--data-dir` or the mount, restart {node}, and skip the next steps."
+      reason: "If {node} has followed a leader, its log file has a line with `elected leader` after the empty start. Such a node could crash with the old data, but keep this data."
       stops: [node]
     - *repair
   damaged-files:

@@ -245,12 +245,12 @@ def early_recorder(violation: Violation, recording: Recording) -> str:
         return ""
     for after in (it for it in recording.states if it.previous is state and not it.restarted):
         has_vote = old.vote and (after.term, after.vote, after.role) == (old.term, old.vote, FOLLOWER)
-        if has_vote or 0 < old.log.last_index <= after.log.last_index:
+        last = after.log.entry(old.log.last_index)
+        has_log = last.term == old.log.last_term if last else 0 < old.log.last_index <= after.log.last_index
+        if has_vote or has_log:
             text = stored(
-                "Perhaps {node} has saved nothing, or doesn't read its saved state. In its next line ({place}), {node} "
-                "seems to have this state again. But a leader can send the log again, and a candidate can ask for the "
-                "vote again. If {node} does read its state, perhaps the recorder starts too early. "
-                "Then this is a false alarm."
+                "In its next line ({place}), {node} has its log or its vote again. Perhaps {node} has really lost it, "
+                "and has got it from another node. Or the recorder starts too early, before {node} reads its state."
             )
             return state.fill_in(text, place=recording.place(after))
     return ""

@@ -222,7 +222,7 @@ def why_term_is_old(cluster: Cluster, node: str, term: int) -> str:
         return text.format(node=node, highest=highest, term=term)
     if leader is None or leader.current_term != term:
         return ""
-    text = tr("{node} starts term {term}. It doesn't know that {winner} won this term.")
+    text = tr("{node} has started term {term}, but {winner} has already won this term.")
     return text.format(node=node, term=term, winner=leader.name)
 
 
