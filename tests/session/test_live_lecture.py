@@ -1584,6 +1584,15 @@ def test_the_last_slide_leaves_out_skipped_scenes_and_offers_the_next_extra_scen
     assert (it.part, it.shows_rules) == (it.planned[10], False)
 
 
+def test_a_clicker_reaches_the_extra_scenes_after_a_jump_to_the_last_slide() -> None:
+    it = Presenter(lecture_parts(data_path("lessons", "lecture", "lecture.yaml")))
+    it.show_title()
+
+    press(it, "s", "9", "end", "pagedown", "pagedown")
+
+    assert (it.part, it.shows_rules) == (it.planned[9], False)
+
+
 def test_captions_name_the_old_list_and_a_candidate_without_old_votes() -> None:
     assert after(12, 1, "3 c").reason.startswith("n1 and n2 still use the old list")
     assert after(12, 1, "3 c > > >").sentence == "In its election, n4 has no vote from an old voter."

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from raftlab.language import tr, tr_as
 from raftlab.scene.lecture.screens import Key, LectureScreen
+from raftlab.session.part import Part
 from raftlab.session.presenter.keys import BACK, COMMAND_KEYS, GENERAL_HINTS, GO_ON, HELP, NEXT
 from raftlab.session.presenter.layer import Layer
 
@@ -74,14 +75,17 @@ class RuleList(Layer):
     # A remote control has no `s`, so PageDown also leads to an extra part. But one click too many must not do this.
     _offers_extra = False
 
+    @property
+    def _next_extra(self) -> Part | None:
+        return next((it for it in self.presenter.parts[self.presenter.at + 1 :] if it.is_extra), None)
+
     def press(self, key: str) -> None:
-        following = self.presenter.parts[self.presenter.at + 1 :]
         if key in BACK:
             self.close()
-        elif key in NEXT and self._offers_extra:
-            self.presenter.open_part(following[0])
+        elif key in NEXT and self._offers_extra and (extra := self._next_extra):
+            self.presenter.open_part(extra)
         elif key in NEXT:
-            self._offers_extra = bool(following) and following[0].is_extra
+            self._offers_extra = True
         elif key == "home":
             self.close()
             self.presenter.player.go(0)
@@ -92,8 +96,7 @@ class RuleList(Layer):
         presenter = self.presenter
         taught = presenter.taught_rules
         hints: tuple[Key, ...] = GENERAL_HINTS if presenter.reply.shows_help else ()
-        extra = next((part for part in presenter.parts[presenter.at + 1 :] if part.is_extra), None)
-        if extra and not hints:
+        if (extra := self._next_extra) and not hints:
             words = tr("extra scenes, from scene {number} on", number=presenter.planned.index(extra) + 1)
             hints = (("PageDown" if self._offers_extra else "s", words),)
         return LectureScreen(rules=taught or presenter.rules, scene=presenter.player.scene(), keys=hints)

@@ -137,7 +137,7 @@ class OrderStep(QuestionStep, frozen=True, kw_only=True):
 
     def missing(self, typed: str) -> str:
         count = len(self.parts)
-        return "" if len(typed) == count else tr("Type the numbers of all {count} sentences first.", count=count)
+        return "" if len(typed) == count else tr("Type all {count} numbers first.", count=count)
 
     def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
         """Return the chosen sentences in the learner's order, and the others below them."""
