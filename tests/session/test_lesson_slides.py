@@ -1128,7 +1128,10 @@ def test_no_lesson_names_a_step_by_its_number() -> None:
 
 @pytest.mark.parametrize(
     ("lesson", "step", "words"),
-    [("exactly-once", "accident", "their confirmations need 240 ms"), ("exactly-once", "safe-command", "has a `?` until")],
+    [
+        ("exactly-once", "accident", "their confirmations need 240 ms"),
+        ("exactly-once", "safe-command", "has a `?` until"),
+    ],
 )
 def test_a_hall_hears_about_a_surprise_before_the_teachers_try(lesson: str, step: str, words: str) -> None:
     it = step_of(lesson, step)
