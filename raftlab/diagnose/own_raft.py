@@ -15,6 +15,7 @@ from raftlab.diagnose.playbook import Action
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft.aborts import Abort
 from raftlab.own_raft.advice import advice_for
+from raftlab.own_raft.answer import abort_can_explain
 from raftlab.own_raft.elections import why_no_leader
 from raftlab.own_raft.facts import Elections, Facts
 from raftlab.own_raft.notes import perhaps_broken
@@ -118,7 +119,7 @@ def _broken_rule(timeline: Timeline, name: str, abort: Abort | None) -> Finding 
     found = partial(_finding, timeline, name)
     events_at = ((at, timeline.event(at)) for at in timeline.postings("InvariantBroken"))
     broken = {at: it for at, it in events_at if isinstance(it, InvariantBroken)}
-    if abort and [it.may_be_unfinished for it in broken.values()] == [True]:
+    if abort and abort_can_explain(broken.values()):
         return None
     for position, event in broken.items():
         if event.proofs and event.invariant in TEXTS_BY_RULE:

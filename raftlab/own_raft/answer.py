@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 from itertools import takewhile
 from pathlib import Path
@@ -91,7 +91,7 @@ class Answer(Struct, frozen=True):
 
         These problems are an unsaved change, and no leader after only a few elections.
         """
-        broken = () if [it.may_be_unfinished for it in self.broken] == [True] else self.broken
+        broken = () if abort_can_explain(self.broken) else self.broken
         return replace(self, broken=broken, notes=tuple(it for it in self.notes if not it.fits_early_end))
 
     def paragraphs(
@@ -119,6 +119,11 @@ class Answer(Struct, frozen=True):
             "broken": broken,
             "undecided": self.is_undecided,
         }
+
+
+def abort_can_explain(broken: Iterable[Finding | InvariantBroken]) -> bool:
+    """Return whether the only broken rule is about a change that a test's abort can have left unsaved."""
+    return [it.may_be_unfinished for it in broken] == [True]
 
 
 @without_collector()

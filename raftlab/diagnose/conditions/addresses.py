@@ -195,19 +195,16 @@ def find_proof_that_it_runs(case: Case) -> bool:
 
 def _has_left_the_address(case: Case) -> bool:
     """Return whether the node has listened at the address that fails, but no longer does after a restart."""
+    return any(case.logged.tried_address in it.logged.value for it in _settings_if_it_listens_elsewhere(case))
+
+
+def _settings_if_it_listens_elsewhere(case: Case) -> list[Sign]:
+    """Return the node's values of `--listen-peer-urls` until the failed connection, if the last one can't accept it."""
     tried = case.logged.tried_address
-    addresses = [it.logged.value for it in _listen_settings(case)]
-    return bool(tried) and any(tried in it for it in addresses) and not _listens_at(tried, addresses[-1])
-
-
-def _listen_settings(case: Case) -> list[Sign]:
-    """Return the node's values of `--listen-peer-urls` until the failed connection."""
-    return case.history.settings("listen-peer-urls", case.node, case.marks["first"].at_us)
-
-
-def _listens_at(address: str, urls: str) -> bool:
-    """Return whether a node with these listen URLs can accept a connection to this address."""
-    return any(it in urls for it in ("0.0.0.0", "::", address))
+    settings = case.history.settings("listen-peer-urls", case.node, case.marks["first"].at_us)
+    if not (tried and settings) or any(it in settings[-1].logged.value for it in ("0.0.0.0", "::", tried)):
+        return []
+    return settings
 
 
 def _open_connection(case: Case) -> Sign | None:
@@ -223,10 +220,8 @@ def _open_connection(case: Case) -> Sign | None:
 
 def add_listen_address(case: Case) -> None:
     """Add the node's listen address, if other nodes try its old address or another port of this host."""
-    settings = _listen_settings(case)
-    addresses = [it.logged.value for it in settings]
-    tried = case.logged.tried_address
-    if tried and addresses and not _listens_at(tried, addresses[-1]):
+    if settings := _settings_if_it_listens_elsewhere(case):
+        addresses, tried = [it.logged.value for it in settings], case.logged.tried_address
         earlier = next((it for it in addresses if tried in it), "")
         host = tried.partition(":")[0]
         case.addresses.other_port = not earlier and f"{host}:" in re.findall(r"[\d.]+:", addresses[-1])
