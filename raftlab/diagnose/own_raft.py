@@ -111,7 +111,8 @@ def _possible_bugs(timeline: Timeline, name: str, *, has_failed: bool) -> Diagno
     if advice.refusal:
         return refused_vote(verdict, advice, advice.refusal)
     hint = hint and _markdown(Paragraph(hint, advice.items))
-    return only_text(verdict, hint, _markdown(Paragraph(facts.summary(), ends)), guess, healthy=True, hint=hint)
+    healthy = None if has_failed else True  # The recording doesn't show whether the Raft or the test is wrong.
+    return only_text(verdict, hint, _markdown(Paragraph(facts.summary(), ends)), guess, healthy=healthy, hint=hint)
 
 
 def _broken_rule(timeline: Timeline, name: str, abort: Abort | None) -> Finding | None:

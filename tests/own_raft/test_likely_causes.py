@@ -464,6 +464,16 @@ def test_the_diagnosis_asks_whether_the_test_has_failed_only_if_it_does_not_know
     assert ("`raftlab check --timeout`" in text) == (result == "timeout")
 
 
+@pytest.mark.parametrize(("result", "healthy"), [("failed", None), ("timeout", None), ("passed", True)])
+def test_the_json_never_calls_a_failed_test_healthy(path, result, healthy):
+    path.write_text(recording(STORED))
+    write_results([Run("basic", result=result, stem=str(path.with_suffix("")))], path.parent)
+
+    document = CliRunner().invoke(main, ["diagnose", str(path), "--format", "json"]).stdout
+
+    assert json.loads(document) == {"healthy": healthy, "findings": []}
+
+
 @pytest.mark.parametrize("unsaved", ["", "; c log=1 unsaved=true"])
 def test_the_diagnosis_names_both_an_exception_and_a_rule_that_is_really_broken(path, unsaved):
     path.write_text(recording(f"{STORED}; b vote=c; c term=1{unsaved}"))
