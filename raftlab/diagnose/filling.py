@@ -53,6 +53,8 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
         text = "" if is_hidden else words(values[key])
         if key in quoted:
             return _only_logged_words(text, values.get("renamed", ()))
+        if text.startswith(UNNAMED) and found.string.startswith("'s", found.end()):
+            text = f"the {text.removeprefix(UNNAMED)} node"  # not translated: only English texts have "'s".
         is_code = found.string.count("`", 0, found.start()) % 2
         return text.replace("\n", " ").replace("`", r"\x60" if is_code else "`")  # A backtick would end the code.
 
@@ -90,7 +92,7 @@ def _tidy(text: str) -> str:
     for time in re.findall(r"\d\d:\d\d:\d\d", text):
         for period, moment in _NO_PERIODS.items():
             text = text.replace(period.format(time=time), moment.format(time=time))
-    return _SPACE_IN_CHINESE.sub("", re.sub(r"(^|\. )the(?= nodes? (in|with ID) )", r"\1The", text))
+    return _SPACE_IN_CHINESE.sub("", re.sub(r"(^|\. )the(?= nodes? (in|with ID) | .+? node's )", r"\1The", text))
 
 
 def _only_logged_words(text: str, renamed: Iterable[str]) -> str:

@@ -20,7 +20,7 @@ REFUSED = REJECTS("remote error: tls: bad certificate")
     ("lines", "words"),
     [
         ([REJECTS("x509: certificate has expired: now is after 2026-01-01"), REFUSED], "own `--cert-file`"),
-        ([REFUSED], ", but refuses the node in etcd.log's certificate"),
+        ([REFUSED], ", but refuses the etcd.log node's certificate"),
         ([REJECTS("tls: first record does not look like a TLS handshake")], "doesn't use TLS"),
         ([REJECTS("tls: client didn't provide a certificate")], "`--key`"),
         (["C | etcdmain: tls: failed to find any PEM data in key input"], "BEGIN"),

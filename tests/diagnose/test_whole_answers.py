@@ -95,6 +95,12 @@ def test_a_value_is_made_to_fit_its_sentence(value: str, text: str) -> None:
     assert fill(("{missing}", "{value}"), {"value": value}) == text
 
 
+def test_a_possessive_never_follows_the_name_of_a_file() -> None:
+    text = fill("{node}'s disk is slow. Check {node}'s disk, and restart {node}.", {"node": "the node in a b.log"})
+
+    assert text == "The a b.log node's disk is slow. Check the a b.log node's disk, and restart the node in a b.log."
+
+
 def test_the_time_zone_of_a_later_step_is_named(tmp_path: Path) -> None:
     line = '{"level":"warn","ts":"2024-05-01T%s","msg":"slow fdatasync","took":"%ds","local-member-id":"a"}\n'
     (tmp_path / "a.log").write_text(line % ("10:00:00Z", 2) + line % ("12:00:05+02:00", 3))
