@@ -87,7 +87,7 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
     values["first_expiry"] = min(cases[-1].logged.expiry for cases in groups)
     examples = {it.marks["costly"].position for it in groups[0] if it.has("costly")} - {it.event for it in steps}
     example = [it for it in first.steps if it.event in examples]  # The advice can depend on this step.
-    is_search = groups[0][-1].first.name == "search"  # Each node has its own time without a leader.
+    is_search = groups[0][-1].first.name in ("search", "refused-lease")  # Each node has its own time without a leader.
     effect = sentences(*(it.effect for it in found)) if is_search else _joined_effect(known, groups, steps)
     return replace(
         first, headline=_headline(kinds()[first.kind].together, values), effect=effect,

@@ -232,6 +232,7 @@ class ElectionTimeout(Struct):
     ignoring: list[str] = []  # Because of this timeout, these followers ignore their restarted leader.
     old_timeout: str = ""  # The node's election timeout in ms before it got a short one.
     rounds: int = 0  # The number of elections that rare heartbeats have caused, if there are several.
+    also_asking: list[str] = []  # After the first follower, these followers also miss the rare heartbeats.
 
 
 class RaftGroups(Struct):

@@ -82,7 +82,10 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
     ending, writes = known.ending, _writes(known, findings)
     down = _nodes_down(known, findings)
     starting = [it for it in down if known.history.unfinished_start(it)]
-    values = ending.values() | {"down": [it for it in down if it not in starting], "starting": starting}
+    # If nobody can write, one sentence must name all nodes that the majority lacks.
+    unjoined = [it for it in down if ending.enough and _has_failed_to_join(known, it)]
+    down = [it for it in down if it not in starting + unjoined]
+    values = ending.values() | {"down": down, "starting": starting, "unjoined": unjoined}
     values["voters_down"] = [it for it in values["down"] if it in known.voters]
     values["region"] = known.region
     if findings[0].kind == "restored-differently":
@@ -94,10 +97,8 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
         return sentences(
             tr("The elections seem to have ended.") if findings[0].kind == "late-answers" and ending.all_follow else "",
             "" if known.has_alarm() else sentences(leads, later_win),
-            *(
-                fill(it, values)
-                for it in (*texts.OUTSIDE, texts.UNSURE, texts.STARTING, texts.COPY_COUNTS, texts.ALL_RESTORED)
-            ),
+            *(fill(it, values) for it in (*texts.OUTSIDE, texts.UNJOINED, texts.UNSURE, texts.STARTING)),
+            *(fill(it, values) for it in (texts.COPY_COUNTS, texts.ALL_RESTORED)),
             fill(texts.UNREACHED, {"unreached": known.unreached_old_voters()}),
             fill(_WAITING, {"nodes": sorted(known.waiting_for_snapshot().difference(ending.down))}),
             _reserve_warning(known),
@@ -105,7 +106,7 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
             _still_failing(known),
         ), writes
     doubtful = texts.DOUBTFUL if ending.enough and not ending.shutdown else ""
-    parts = texts.SENTENCES, texts.UNSURE, texts.STARTING, doubtful
+    parts = texts.SENTENCES, texts.UNJOINED, texts.UNSURE, texts.STARTING, doubtful
     state = sentences(*dict.fromkeys(fill(it, values) for it in parts))
     if alone := _restored_alone(known):
         last_us, away = known.history.last_us, {*ending.down, *known.history.gone()}
@@ -182,6 +183,13 @@ def _nodes_down(known: Evidence, findings: Sequence[Finding]) -> list[str]:
     if known.ending.leader not in listed:
         return down  # The logged lists of voters lack the leader, so they can lack other nodes too.
     return [it for it in down if original_name(it) in listed]
+
+
+def _has_failed_to_join(known: Evidence, node: str) -> bool:
+    """Return whether the node's log file ends with a failed attempt to join, and never shows it running."""
+    last = known.history.last("line", node)
+    has_run = any(known.history.first(it, node) for it in ("started", "connected", "follows", "leads"))
+    return bool(last and last.name in ("not-added", "peer-url-mismatch") and not has_run)
 
 
 def _quiet_majority(known: Evidence) -> str:

@@ -61,19 +61,25 @@ def side_facts(known: Evidence, findings: Sequence[Finding]) -> str:
     same_term = fill(SAME_TERM, asdict(shared)) if (shared := shared_term(history)) else ""
     stop = last_stop(known) if known.surely_missing() else ""  # Voters without log files can still be running.
     transfer = transfer_remark(known, findings[0].from_us)
-    warnings = _missed_writes_warning(known), _cut_wal_warning(history), _ended_split_warning(known)
+    warnings = _missed_writes_warning(known), _cut_wal_warning(known), _ended_split_warning(known)
     return sentences(*warnings, same_term, transfer, stop, loss, removal)
 
 
-def _cut_wal_warning(history: ClusterHistory) -> str:
+def _cut_wal_warning(known: Evidence) -> str:
     """Return a sentence with the etcd nodes that have cut off the damaged end of their WAL."""
+    if not (repairs := known.history.all("wal-repaired")):
+        return ""
     text = tr(
         "{nodes} found a damaged record in the Raft log on disk, and dropped the log from this record on. "
+        "{node} logged this at {time} ({line}). "
         "After a power failure or a failed write, this is usually harmless. "
         "But a faulty disk can lose confirmed writes in this way. "
         "etcd keeps the old file, with the ending `.broken`."
     )
-    return fill(text, {"nodes": sorted({it.node for it in history.all("wal-repaired")})})
+    time, line = _cited(known, repairs[0])
+    return fill(
+        text, {"nodes": sorted({it.node for it in repairs}), "node": repairs[0].node, "time": time, "line": line}
+    )
 
 
 def _ended_split_warning(known: Evidence) -> str:

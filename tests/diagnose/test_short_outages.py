@@ -155,6 +155,15 @@ def test_each_outage_gets_the_answer_below_it(name: str, tmp_path: Path) -> None
     check_table(name, result)
 
 
+def test_the_headline_names_each_follower_that_misses_rare_heartbeats(tmp_path: Path) -> None:
+    outage = "healthy; 19 a warns heartbeat = 8s; 20 a leads 3; 24 b asks 4; 24.1 b leads 4; 40 a leads 5; 45 c asks 6"
+    write_logs(outage, tmp_path / "logs")
+
+    found = diagnose(open_traces([str(tmp_path / "logs")]).timeline)
+
+    assert found.headline.endswith("and b asked for votes. c also asked for votes.")
+
+
 def test_learners_are_not_part_of_the_majority() -> None:
     timeline = Timeline()
     timeline.append(ClusterCreated(0, None, None, None, nodes=("a", "b", "c"), learners=("c",)))

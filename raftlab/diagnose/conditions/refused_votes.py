@@ -56,7 +56,23 @@ def _add_later_searches(case: Case, first: Sign) -> None:
 def add_late_requests(case: Case) -> None:
     """Add a moment in which delayed requests arrive together. If only one node shows this, it can have been paused."""
     bursts = [_first_burst(case, [it for it in case.signs if it.node == name]) for name in case.others]
-    case.mark("late", bursts[0] if len(bursts) > 1 and all(bursts) else None)
+    if case.mark("late", bursts[0] if len(bursts) > 1 and all(bursts) else None):
+        _add_earlier_searches(case)
+
+
+def _add_earlier_searches(case: Case) -> None:
+    """Begin the case with the node's searches just before it. A link that goes up and down causes several of them."""
+    history = case.history
+    for search in reversed(history.all("search", case.node, end_us=case.start_us - 1)):
+        back = search.marks.get("back")
+        is_near = search.end_us >= case.start_us - JUST_BEFORE and back and back.peer == case.election.leader
+        if not (is_near and search.tries) or history.first(
+            "started", case.node, search.at_us - JUST_BEFORE, case.start_us
+        ):
+            return
+        case.mark("asks_again", case.marks.get("first_try"))
+        case.marks |= {name: it for name, it in search.marks.items() if name in ("first_try", "lost_majority")}
+        case.start_us = search.at_us
 
 
 def _first_burst(case: Case, requests: list[Sign]) -> Sign | None:

@@ -74,6 +74,8 @@ def find_elections_between_heartbeats(case: Case) -> bool:
     # The leader can log two requests for one attempt: the PreVote request, and then the real one.
     count = sum(count_moments(it for _, it in rounds if it.node == node) for node in {it.node for _, it in rounds})
     case.timeout.rounds = count if count > 1 else 0
+    asking = {it.node for _, it in rounds if it.tries or it.name == "refused-lease"}
+    case.timeout.also_asking = sorted(asking - {case.marks["vote_request"].node})
     case.mark_new_leader(case.node)
     return True
 

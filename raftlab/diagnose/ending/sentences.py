@@ -78,6 +78,9 @@ STARTING: Final = tr(
     "{starting} began to start, but the files don't show that <starting:it|they> finished. "
     "Perhaps <starting:it hangs|they hang>, or the files end too soon."
 )
+UNJOINED: Final = tr(
+    "{unjoined} <unjoined:has|have> not joined: <unjoined:its last attempt|their last attempts> failed."
+)
 LAST_LEADER: Final = (
     tr("{?enough}{?changes}Before the shutdown, the last known leader is {leader}."),
     tr("{?enough}{?is_first}At the end of these files, the last known leader is {leader}."),

@@ -910,7 +910,9 @@ rare-heartbeats:
   traits: [shows-its-setting]
   when: [find_elections_between_heartbeats]
   headline:
+    - "Leader {node} was set to send a heartbeat only every {setting}, but {timeout}'s election timeout was {timeout.value} ms. So {vote_request} asked for votes. {also_asking} also asked for votes."
     - "Leader {node} was set to send a heartbeat only every {setting}, but {timeout}'s election timeout was {timeout.value} ms. So {vote_request} asked for votes."
+    - "Leader {node} was set to send a heartbeat only every {setting}, and {vote_request} asked for votes. {also_asking} also asked for votes."
     - "Leader {node} was set to send a heartbeat only every {setting}, and {vote_request} asked for votes."
   effect: ["The files show at least {rounds} such attempts, the first at {vote_request.time}.", "This attempt begins at {vote_request.time}."]
   steps: {vote_request: "{vote_request} asks for votes.", first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
@@ -1494,15 +1496,17 @@ one-way-network:
   sign: refused-lease
   about: peer
   when: [find_ignored_requests]
-  add: [add_late_requests]
+  add: [add_late_requests, add_other_searches]
   unless: [node, cut, rare-heartbeats]
   headline:
     - "In region {region}, peer {node} tried to become the leader, but <others:peer|peers> {others} ignored its requests."
     - "{?late}{node} could not hear leader {leader}, and some of {node}'s own messages arrived late."
     - "{node} could not hear leader {leader}, but {node}'s messages reached {others}."
     - "{node} heard nothing from a leader, but {others} still believed that there was one."
+  together: "{?others_search}{?!late}{nodes} could not hear leader {leader}."
   effect:
     - "From {time} to {end}, peer {node} knew no leader and asked for votes. But {others} believed that region {region} still had a leader. raftlab can't tell whether the region really had a leader. Without a leader, nobody can write to this region."
+    - "{?late}{node} was the leader itself until it stepped down at {lost_majority.time}, because no majority answered in time. From {time} until at least {end}, {node} asked for votes several times. Perhaps its link was down in both directions for a part of this time."
     - "{node} was the leader itself until it stepped down at {lost_majority.time}, because no majority answered in time. From {time} until at least {end}, {node} asked for votes several times."
     - "{?late}From {time} until at least {end}, {node} asked for votes several times. Perhaps its link was down in both directions for a part of this time."
     - "From {time} until at least {end}, {node} asked for votes several times."
