@@ -510,6 +510,25 @@ def test_a_hint_replaces_the_offer_of_a_hint() -> None:
     assert "need a hint" not in controls.remark
 
 
+def test_below_a_hint_the_offer_is_for_another_hint() -> None:
+    controls = LessonControls(at("elections", 5).play, lambda: None)
+    controls.hint()
+
+    controls.enter()
+
+    assert controls.remark.endswith("For another hint, press h.")
+
+
+def test_a_failed_try_does_not_ask_to_send_a_refused_request_again() -> None:
+    controls = LessonControls(at("etcd-from-zero", 6).play, lambda: None)
+
+    controls.give(Propose("x=3", "n1"))
+    controls.show.finish()
+
+    assert controls.has_failed
+    assert controls.remark == ""
+
+
 def test_each_cluster_of_a_race_has_its_own_caption() -> None:
     three, four = last_scenes("odd-node-sizing", 5)
 

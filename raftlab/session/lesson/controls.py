@@ -77,6 +77,7 @@ class LessonControls:
         self.play, self.show = play, LessonShow(play)
         self.typed, self.message, self.choice = "", self.progress_note(), -1
         self._on_step, self._on_end = on_step, on_end
+        self._last_refusal = ""
         self._rest()
 
     # -- what to show ---------------------------------------------------------------------------------------------
@@ -166,10 +167,10 @@ class LessonControls:
     @property
     def remark(self) -> str:
         """Return the reply to the learner's last action."""
-        if self.message == NOT_STORED and not self.show.is_playing:
+        if self.message and self.message in (NOT_STORED, self._last_refusal) and not self.show.is_playing:
             if not self.allowed:
                 return ""  # The try is over. Below its verdict, the message would look like an error.
-            if leader := self.play.session.state().leader():
+            if self.message == NOT_STORED and (leader := self.play.session.state().leader()):
                 return tr("{node} leads now. Send your value again.", node=leader.name)
         return self.message or self._why_it_waits()
 
@@ -280,7 +281,8 @@ class LessonControls:
             return sentences(play.step.wanted, tr("Type your answer in digits.") if play.asks_number else "")
         if play.passed:
             return tr("You have solved this task before. Press n for the next step.")
-        offer = tr("If you need a hint, press h.") if play.hints_left else tr("Press s for the solution.")
+        hint = tr("For another hint, press h.") if play.hints_shown else tr("If you need a hint, press h.")
+        offer = hint if play.hints_left else tr("Press s for the solution.")
         return sentences(self._why_it_waits() or play.step.wanted, offer)
 
     def back(self) -> None:
@@ -418,7 +420,7 @@ class LessonControls:
             self.show.hold()
             before = self.play.session.lanes[self.play.session.focus].position
             self.show.do(command)
-            self.message = self._refusal(command, before)
+            self.message = self._last_refusal = self._refusal(command, before)
             if not self.message and not self.show.is_playing:
                 self.message = tr("Your command: {command}.", command=describe_command(command))
 
