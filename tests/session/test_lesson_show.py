@@ -1048,6 +1048,49 @@ def test_a_hint_does_not_suggest_a_crash_that_has_happened() -> None:
     assert show.play.hint() == "When n1 is down, repair the network (`x`)."
 
 
+@pytest.mark.parametrize(
+    ("lesson", "step", "command", "old_words"),
+    [
+        ("quorum-math", "stop-it", Crash("n4"), "crash n3"),
+        ("log-replication", "exam-repair", Propose("x=3"), "n2 has no entry 3"),
+        ("vote-rule", "shorter-wins", Crash("n2"), "Only n2 can add"),
+        ("figure-8", "save", Crash("n1"), "n1 can commit"),
+        ("figure-8", "save", Propose("y=4"), "no entry of term 4"),
+        ("figure-8", "save", Propose("y=4"), "becomes entry 3"),
+        ("partition-recovery", "vanish", Crash("n3"), "n3, n4 and n5 are a majority"),
+        ("partition-recovery", "commit-it", Propose("y=1"), "no such entry"),
+        ("raft-and-paxos", "save-tea", Crash("n1"), "n1"),
+    ],
+)
+def test_no_hint_says_what_a_command_has_made_false(
+    lesson: str, step: str, command: AnyCommand, old_words: str
+) -> None:
+    play = course_step(lesson, step).play
+    while play.hint():
+        pass
+    assert old_words in " ".join(play.hints_shown)
+
+    play.do(command)
+
+    assert play.verdict is None
+    assert old_words not in " ".join(play.hints_shown)
+
+
+def test_an_election_without_n1_does_not_end_the_task_of_the_shorter_log() -> None:
+    play = course_step("vote-rule", "shorter-wins").play
+
+    for command in (Crash("n3"), Propose("y=4"), Crash("n2"), Restart("n2"), Restart("n3"), SetTimer("n2", 0)):
+        play.do(command)
+        play.let_pass(50_000)
+    play.let_pass(500_000)
+    assert play.verdict is None
+    play.do(Crash("n2"))
+    play.do(Heal())
+    play.conclude()
+
+    assert play.passed
+
+
 def test_a_step_whose_hints_are_all_followed_does_not_deny_that_it_has_hints() -> None:
     structure = STRUCTURE.replace("    hints: 1\n", "    hints: 1\n    skip-hints: [len(up) < 3]\n")
     controls = LessonControls(play(at="stop-it", structure=structure), lambda: None)

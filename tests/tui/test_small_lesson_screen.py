@@ -123,7 +123,7 @@ async def test_an_answered_question_stays_with_the_chosen_option() -> None:
 
         rows = [row.strip() for row in words_in(app, "#text").splitlines()]
         at = next(place for place, row in enumerate(rows) if row.startswith("Right."))
-        assert rows[at - 2].endswith("?")
+        assert rows[at - 2].startswith("Which clients know whether their request has succeeded or failed?")
         assert rows[at - 1] == "2  ✓ Alice and Bob"
 
 
