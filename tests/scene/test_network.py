@@ -109,6 +109,17 @@ def test_three_rows_show_the_broken_link_the_bridge_and_pre_vote() -> None:
         assert {"PreVote on" in it.remark for it in picture.rows} == {number >= switch}
 
 
+def test_a_question_keeps_the_map_and_has_its_options_below_it() -> None:
+    story = show("bridge-partition")
+    asked = next(number for number, it in enumerate(story.beats) if it.question)
+
+    frame = Drawing(DARK).frame(story.scene(asked, story.result_ms(asked)))
+
+    boxes = [it for it in frame.still + frame.moving if isinstance(it, Box)]
+    (ground,) = (it for it in boxes if it.key.startswith("network "))
+    assert ground.y + ground.height < min(it.y for it in boxes if it.key.startswith("option "))
+
+
 def test_each_leader_across_the_bridge_gets_its_own_picture() -> None:
     story = show("bridge-partition")
     rows = (row for number in range(len(story.beats)) for row in story.act(number).end.rows)

@@ -64,6 +64,13 @@ def test_a_terminal_puts_no_cross_beside_a_heartbeat_that_arrives() -> None:
     assert "×" not in text
 
 
+def test_a_terminal_shows_the_broken_link_beside_the_options_of_a_question() -> None:
+    text = "".join(CellDrawing(80, 19, DARK).draw(scene_after("bridge-partition", "Does n3 get", "")).lines())
+
+    assert "n2 says yes." in text
+    assert "×" in text
+
+
 def test_only_a_node_that_has_skipped_an_entry_marks_it() -> None:
     rows = scene_after("exactly-once", "adds 5 only once", "").after.rows
 

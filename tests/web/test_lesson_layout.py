@@ -28,6 +28,20 @@ def test_a_map_or_a_list_replaces_a_bundle_of_working_links(width, has_map):
     assert ("links that work: n1–n5, n2–n5, n3–n5, n4–n5" in learner.view.text) != has_map
 
 
+def test_the_map_stays_below_the_bar_of_a_commit():
+    learner = at("partial-partitions", "left-behind", width=1280, height=844)
+    learner.solve()
+
+    assert any(key.startswith("network ") for _, key, *_ in learner.now["draw The cluster still"])
+
+
+def test_the_question_of_a_scenario_keeps_the_map():
+    reader = Reader("#/watch/bridge-partition?step=15")
+
+    assert "Does n3 get n2's pre-vote?" in reader.view.text
+    assert any(key.startswith("network ") for _, key, *_ in reader.now["draw The cluster still"])
+
+
 def test_a_bar_above_the_rows_leaves_room_for_a_deleted_entry():
     learner = at("partition-recovery", "vanish", width=390, height=844)
     learner.give(Restart("n5"), None)

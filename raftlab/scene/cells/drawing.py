@@ -60,11 +60,14 @@ class CellDrawing:
             painting = self._on_the_way(scene)
         is_sliding = part not in (0, 1) and _sliding(before, after)
         has_pair = any(it.flight.is_paired for it in scene.flying)  # Two messages leave only a link's cross visible.
+        # Working links are listed at the left, where a question has its options.
+        working = painting.picture.working
+        has_links = not working if scene.question else painting.picture.broken or working
         if not (scene.flying or is_sliding or scene.question):  # All of these would cover the lines.
             paint_labels_beside_nodes(painting)
             if paint_links(painting) and self.width >= LEAST_WIDTH:
                 paint_arrows(painting)
-        elif (painting.picture.broken or painting.picture.working) and not (is_sliding or scene.question or has_pair):
+        elif has_links and not (is_sliding or has_pair):
             paint_links(painting)  # One message covers only a part of a link.
         has_votes = painting.picture.arrows() or (scene.flying and any(it.has_votes for it in painting.picture.bars))
         if has_votes and not (is_sliding or scene.question):

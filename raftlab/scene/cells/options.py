@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from raftlab.core.widths import cut, padded
+from raftlab.core.widths import cells, cut, padded
 from raftlab.scene.cells.canvas import BOLD
 from raftlab.scene.cells.palette import DIM
 from raftlab.scene.cells.places import MARGIN
@@ -25,7 +25,9 @@ def paint_options(painting: Painting, question: Question, lit: int | None, *, is
     if room < count:
         return
     step = 2 if room >= 2 * count - 1 else 1
-    y, width = top + max(0, room - step * count + step - 1) // 2, painting.places.follower_x - MARGIN - 2
+    y = top + max(0, room - step * count + step - 1) // 2
+    # Wider options would cover the messages and the broken links.
+    width = min(max(map(cells, question.options)) + 5, painting.places.follower_x - MARGIN - 2)
     for place, option in enumerate(question.options):
         right, chosen = is_revealed and place == question.right, place == lit
         palette = painting.palette.dim(DIM) if is_revealed and not right else painting.palette

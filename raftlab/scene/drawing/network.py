@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import lru_cache
 from itertools import combinations, permutations
-from math import cos, sin, tau
+from math import ceil, cos, sin, tau
 from typing import TYPE_CHECKING, Final
 
 from raftlab.language import tr
@@ -32,13 +32,13 @@ def _place(layout: Layout) -> tuple[float, float] | None:
         if all(end <= top or top + _FLAT <= start for start, end in layout.taken_places(beside_nodes=True)):
             return top, _FLAT
     free, room = layout.free_place(layout.places.bottom, beside_nodes=True)
-    return next(((it, _HEIGHT) for it in _TOPS if free <= it <= free + room - _HEIGHT), None)
+    return next(((it, _HEIGHT) for it in (*_TOPS, ceil(free)) if free <= it <= free + room - _HEIGHT), None)
 
 
 def draw_network(layout: Layout) -> list[Shape]:
     """Draw the nodes in a ring, with a line for each working link. Draw nothing if the left side has no room."""
     picture, places, theme = layout.picture, layout.places, layout.theme
-    if not picture.on_map or picture.is_asked or places.is_narrow or places.bar_width < _WIDTH:
+    if not picture.on_map or places.is_narrow or places.bar_width < _WIDTH:
         return []
     if (place := _place(layout)) is None:
         return []

@@ -35,11 +35,12 @@ _AROUND_TEXT: Final = 136
 
 
 def has_room_at_left(layout: Layout, question: Question) -> bool:
-    """Return whether the options fit into the free space at the left of a picture."""
+    """Return whether the options fit into the free space at the left of a picture. A map of links needs this space."""
     needed = _LEAST_STEP * len(question.options)
     _, room = layout.free_place(needed)
     longest = max(width_of(option, SMALLEST, bold=True) for option in question.options)
-    return not layout.shows_only_terms and room >= needed and longest <= _OPTION - _AROUND_TEXT
+    is_taken = layout.shows_only_terms or layout.picture.on_map
+    return not is_taken and room >= needed and longest <= _OPTION - _AROUND_TEXT
 
 
 def _lines_of(option: str, width: float) -> list[str]:
