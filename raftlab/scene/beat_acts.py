@@ -41,6 +41,8 @@ from raftlab.trace import Timeline
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
+    from raftlab.core.events import MessageSent
+    from raftlab.core.model import Cluster
     from raftlab.scene.picture import Cell, Picture, Row
     from raftlab.scene.story import Story
 
@@ -71,7 +73,8 @@ class BeatActs:
         self.details: list[Detail] = []
         self.hides_terms = False
         self._repeat = repeat_in(story.timeline) if self._order else None
-        self._is_what_if = story.start > 0
+        self._start = story.start  # Only a what-if starts after position 0.
+        self.flights_before: Sequence[Flight] = ()  # The picture before a teacher's action had these messages.
         self._acts: dict[int, Act] = {}
         self._slow: dict[int, tuple[Act, list[Flight]]] = {}
 
@@ -152,12 +155,12 @@ class BeatActs:
                 act = with_voter_roles(act, beat, self._timeline)
                 if any(it.stays and not it.is_slow for it in act.flights):  # A slow message waits beside the labels.
                     act = without_covered_groups(act)
-            elif beat.wording.is_written or (self._is_what_if and not any(it.stays for it in act.flights)):
+            elif beat.wording.is_written or (self._start and not any(it.stays for it in act.flights)):
                 # A what-if gets no labels while a message stays, because its arrow would cross them.
                 act = with_removed_nodes(act, beat, self._timeline)
             if self._repeat:
                 act = with_request_numbers(act, beat, self._timeline)
-                act = with_repeat(act, self._repeat, self._timeline, is_what_if=self._is_what_if)
+                act = with_repeat(act, self._repeat, self._timeline, is_what_if=self._start > 0)
         if beat.look.frames and not self._lecture:  # A highlighted column would cover the frames.
             act = act.changed(lambda it: replace(it.with_frames(beat.look.frames), lit=0))
         for detail in self.details:
@@ -212,17 +215,27 @@ class BeatActs:
         if self._order is None:
             return []
         cluster = self._timeline.state(self.last_of(number))
-        if self._is_what_if and not self._is_lesson and self._beats[number].is_about("fault"):
-            # The beats before a teacher's action are in another story. So only the network knows these messages.
-            return entries_on_their_way(self.act(number).end, cluster)
         act, now, found = self.act(number), messages_on_their_way(cluster), list[Flight]()
-        for at in reversed(range(number)):
-            now = [it for it in now if it in messages_on_their_way(self._timeline.state(self.last_of(at)))]
-            if not (ways := {(it.node, it.to) for it in now if isinstance(it.message, AppendEntries)}):
+        for at in reversed(range(-1, number)):  # The number -1 means the picture before a teacher's action.
+            position = self.last_of(at) if at >= 0 else self._start - 1
+            now = [it for it in now if it in messages_on_their_way(self._timeline.state(position))]
+            if not (ways := {(it.node, it.to) for it in now if _brings_entries(it, cluster)}):
                 break
-            slow = (it for it in self.act(at).flights if it.is_slow and (it.source, it.target) in ways)
+            flights = self.act(at).flights if at >= 0 else self.flights_before
+            slow = (it for it in flights if it.is_slow and (it.source, it.target) in ways)
             found += [it for it in slow if all(it.name != other.name for other in (*act.flights, *found))]
+        if self._start and not self._is_lesson and self._beats[number].is_about("fault"):
+            # A sender has stopped. Its entries still arrive, even if no picture has shown them as slow.
+            found += [it for it in entries_on_their_way(act.end, cluster) if all(it.name != one.name for one in found)]
         return found
+
+
+def _brings_entries(sent: MessageSent, cluster: Cluster) -> bool:
+    """Return whether a message has an entry that its receiver lacks, and no broken link is in its way."""
+    receiver = cluster.nodes.get(sent.to)
+    if not isinstance(sent.message, AppendEntries) or receiver is None or cluster.is_cut(str(sent.node), sent.to):
+        return False
+    return any(receiver.log.term_at(it.index) != it.term for it in sent.message.entries)
 
 
 def is_applied_in_next_beat(beats: Sequence[Beat], number: int) -> bool:

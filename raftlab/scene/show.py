@@ -112,6 +112,10 @@ class Show:
         """Dim no node in the last picture of this beat."""
         self._acts.show_all_nodes(number)
 
+    def keep_slow_messages_of(self, scene: Scene) -> None:
+        """Show the slow messages of `scene` until they arrive. It is the last scene before a person's action."""
+        self._acts.flights_before = [it.flight for it in scene.flying]
+
     def ask_after(self, number: int, asked: Beat) -> None:
         """Add the question of `asked`, which is a beat of another show. It keeps the nodes of the beat `number`.
 

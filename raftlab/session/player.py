@@ -388,6 +388,7 @@ class Player:
         # A question asks what happens to a request while some nodes are down. Skip it if the user has tried that.
         tried = {crashed_count(it.show, it.seen[-1]) for it in self._before if isinstance(it.action.command, Propose)}
         self.lane, self.show = lane, effects.show(earlier.show, [it for it in self._questions if it.down not in tried])
+        self.show.keep_slow_messages_of(earlier.show.scene(self.beat, earlier.show.result_ms(self.beat)))
         if style := self.prepared_show.style:
             style(self.show)
         self._begin(0, by_key=True)

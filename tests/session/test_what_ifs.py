@@ -35,7 +35,7 @@ def presenter_after(name: str, caption: str, keys: str) -> Presenter:
         presenter.player.finish()
         presenter._reaction_left_ms = 0
 
-    for _ in range(20):
+    for _ in range(23):
         if caption not in presenter.player.scene().sentence:
             press(">")
     for key in keys.split():
@@ -560,6 +560,24 @@ def test_slow_entries_stay_in_the_picture_when_their_sender_crashes() -> None:
 
     assert [it.flight.target for it in scene.flying] == ["n5", "n6"]
     assert shapes["entry n1 n5"].x + shapes["entry n1 n5"].width < shapes["n5 group gap"].x
+
+
+@pytest.mark.parametrize(
+    ("keys", "receivers"),
+    [
+        ("2 c", ["n5", "n6"]),
+        ("2 c >", ["n5", "n6"]),
+        ("2 c > >", ["n6"]),
+        ("2 c 3 c", ["n5", "n6"]),
+        ("2 c > > > > >", []),
+        ("/ 6 enter", ["n5"]),
+        ("1 c >", []),  # n6 has the entry now, although a heartbeat still brings a copy of it.
+    ],
+)
+def test_slow_entries_stay_in_the_picture_after_an_action_until_they_arrive(keys: str, receivers: list[str]) -> None:
+    flying = scene_after(JOINT, "4 of 6 nodes", keys).flying
+
+    assert [(it.flight.target, it.flight.text) for it in flying] == [(it, "old+new") for it in receivers]
 
 
 def test_a_slow_entry_waits_in_the_row_of_its_receiver() -> None:
