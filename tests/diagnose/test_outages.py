@@ -103,7 +103,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("clone-35", "2. If n3 has a copy of n2's data, wait"),
         ("forcenew-35", "n1 and n2 stopped"),
         ("forcerest-35", "n2 and n3 stopped with the message"),
-        ("../etcd/part_leader3-zap", "higher term (6) and steps down. It had led since"),
+        ("../etcd/part_leader3-zap", "no majority answers. n3 becomes the leader at"),
         ("latency-35", "2. Measure the network"),
         ("briefleaders-34", "Do this first: Measure the network"),
         ("briefleaders-35", "n3 gets n1's answer at least 1.5 s after the request."),

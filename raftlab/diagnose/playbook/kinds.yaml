@@ -1456,11 +1456,11 @@ returning-node:
     - "{node} had a higher term and made the leader step down."
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role as the leader at {first.time}."]
   steps:
-    first: ["{first} sees {node}'s higher term ({term}) and steps down. It had led since {elected.time}.", "{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
+    first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     vote_request: ["{?vote_request.real}{node} raises its term and asks for votes.", "{node} asks for votes."]
     lease_refusal: "{lease_refusal} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
     slow_begins: "A request on {node} takes {request}, and ends at {slow.time}. Perhaps {node} can't hear the leader, or is too busy."
-    lost_majority: *gives-up
+    lost_majority: ["{node} steps down, because no majority answers. {elected} becomes the leader at {elected.time}.", *gives-up]
     new_leader: *leads
     nearby_restart: "{nearby_restart} restarts."
     failed: "{failed} can't reach {node}."
