@@ -295,7 +295,7 @@ def test_a_rule_of_raft_is_given_as_a_reason_only_once() -> None:
 def test_a_joint_change_shows_that_one_majority_is_not_enough() -> None:
     first, last = [beat for beat in tell(show("joint-consensus").timeline, "members").beats if beat.kind == "conf.yes"]
 
-    assert first.reason == "3 of 3 old voters and 1 of 3 new voters have confirmed it. That isn't enough."
+    assert first.reason == "3 of 3 old voters (n1, n2, n3) have confirmed it. But 1 of 3 new voters is too few."
     assert (last.sentence, last.reason) == (
         'n5 confirms "old+new", too.',
         "Now majorities of the old voters and of the new voters have confirmed it.",
@@ -305,7 +305,7 @@ def test_a_joint_change_shows_that_one_majority_is_not_enough() -> None:
 def test_a_leader_that_never_commits_its_joint_change_has_one_majority() -> None:
     reasons = [beat.reason for beat in show("both-halves").beats if beat.kind == "conf.yes"]
 
-    assert reasons == ["3 of 3 new voters and 1 of 3 old voters have confirmed it. That isn't enough."]
+    assert reasons == ["3 of 3 new voters (n1, n4, n5) have confirmed it. But 1 of 3 old voters is too few."]
 
 
 def test_figure_8_shows_how_the_old_entry_gets_its_third_copy() -> None:
@@ -728,7 +728,7 @@ def test_a_leader_counts_for_a_joint_list_only_after_its_disk_has_saved_it() -> 
     script = ("500ms, crash: n3", "900ms, stall: {node: n1, for: 800ms}", "1s, members: [n3, n4, n5]")
     half, whole = (beat for beat in told_with("catch-up-rounds: 0", *script).beats if beat.kind == "conf.yes")
 
-    assert half.reason.startswith("2 of 3 new voters and 1 of 3 old voters")
+    assert half.reason.startswith("2 of 3 new voters (n4, n5) have confirmed it. But 1 of 3 old voters")
     assert whole.sentence == "n1 has saved the new list on its own disk."
 
 

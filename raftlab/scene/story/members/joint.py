@@ -125,13 +125,13 @@ class JointEntry:
 
 def _half_confirmed(config: Config, counted: list[str]) -> str:
     """Return a text if exactly one list of a joint configuration has a majority. Otherwise return ""."""
-    ready = short = ""
+    ready = short = nodes = ""
     for title, voters in groups(config):
-        have = len(set(counted) & set(voters))
-        if have >= majority(len(voters)):
-            ready = share_in_words(have, len(voters), title)
+        have = [it for it in voters if it in counted]
+        if len(have) >= majority(len(voters)):
+            ready, nodes = share_in_words(len(have), len(voters), title), ", ".join(have)
         else:
-            short = share_in_words(have, len(voters), title)
+            short = share_in_words(len(have), len(voters), title)
     if not (ready and short):
         return ""
-    return tr("{ready} and {short} have confirmed it. That isn't enough.", ready=ready, short=short)
+    return tr("{ready} ({nodes}) have confirmed it. But {short} is too few.", ready=ready, nodes=nodes, short=short)
