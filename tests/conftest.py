@@ -13,6 +13,7 @@ from zlib import crc32
 
 import pytest
 from hypothesis import settings
+from platformdirs import user_cache_path
 
 # In CI one commit has one verdict; at home every run looks somewhere else, and remembers what it has found.
 # No test has a deadline: a busy machine is not a mistake.
@@ -26,6 +27,9 @@ os.environ["TEXTUAL_ANIMATIONS"] = "none"
 os.environ["SDL_VIDEODRIVER"] = "dummy"
 os.environ["SDL_AUDIODRIVER"] = "dummy"
 os.environ["PYGAME_HIDE_SUPPORT_PROMPT"] = "1"
+
+# Each test has its own cache folder. There, Go would compile its standard library again for each test.
+os.environ.setdefault("GOCACHE", str(user_cache_path("go-build")))
 
 # A script's background job ignores Ctrl+C, and `nohup` ignores SIGHUP. But some tests send these signals.
 signal.signal(signal.SIGINT, signal.default_int_handler)

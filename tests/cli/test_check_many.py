@@ -596,6 +596,7 @@ def test_a_page_names_no_entry_by_a_bare_number_and_is_not_offered_again() -> No
     assert "a commits entry 1." in Path("bug.html").read_text()
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("command", ["check", "diagnose"])
 def test_a_very_deep_folder_is_no_crash(command: str) -> None:
     record("class/ada/a.jsonl", "S1", "S2")
@@ -606,6 +607,7 @@ def test_a_very_deep_folder_is_no_crash(command: str) -> None:
         subprocess.run(["rm", "-r", "class/eve"], check=True)
 
 
+@pytest.mark.soak
 def test_a_closed_terminal_keeps_the_results_of_the_finished_runs() -> None:
     Path("test.sh").write_text("if [ -e ran ]; then sleep 2; kill -HUP $RAFTLAB_PID; sleep 45; fi; touch ran")
     command = f"RAFTLAB_PID=$$ exec {sys.executable} -m raftlab check -j1 -n2 -o out --gradescope g.json -- sh test.sh"
@@ -806,6 +808,7 @@ def test_an_assertion_in_a_callback_replaces_the_hint_about_a_follower(files: st
     assert ("`nextIndex`" in text) != stops
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("file", "command", "is_named"),
     [
@@ -933,6 +936,7 @@ def test_a_saved_result_holds_for_a_packed_recording_but_not_for_a_replaced_one(
         assert "out/A.1.jsonl has changed" in raftlab("check", place).stderr
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("way", ["a/ada/A.1.jsonl", "a/ada", "a", "b/ada/link.jsonl", "b/ada", "b", "linked-folder"])
 @pytest.mark.parametrize(
     ("recorded", "test", "afterwards", "score", "words"),

@@ -300,6 +300,7 @@ def test_an_unreadable_file_hides_no_later_file(tmp_path: Path) -> None:
     assert _commands(wal, tmp_path)[:2] == [DAMAGE, "# etcdctl put -- later v"]
 
 
+@pytest.mark.soak
 def test_no_flipped_bit_changes_the_commands_without_a_note(tmp_path: Path) -> None:
     wal = Writer()
     for index, term, key, commit in ((1, 1, b"a", 1), (2, 1, b"replaced", 1), (2, 2, b"b", 1), (3, 2, b"c", 3)):

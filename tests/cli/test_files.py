@@ -161,6 +161,7 @@ def test_standard_input_without_an_end_is_refused(monkeypatch: pytest.MonkeyPatc
     assert said.count("\n") == 1
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     "arguments",
     [
@@ -245,6 +246,7 @@ def test_a_refused_number_of_nodes_causes_no_errors_about_their_names(tmp_path: 
     assert "n2" not in said.replace(str(path), "")
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("arguments", "words"),
     [

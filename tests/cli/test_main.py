@@ -76,6 +76,7 @@ def test_a_reader_who_leaves_is_no_error() -> None:
     assert (ran.returncode, complaint) == (0, "")
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("command", "outcome"),
     [

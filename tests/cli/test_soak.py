@@ -92,6 +92,7 @@ def test_an_assertion_of_a_rule_is_reported_by_its_seed(monkeypatch: pytest.Monk
     assert "a check in raftlab's own code failed: " in lines[2]
 
 
+@pytest.mark.soak
 def test_sound_rules_fail_nowhere_and_save_nothing(tmp_path: Path) -> None:
     for jobs in ("1", "2"):
         result = soak("--jobs", jobs, "--runs", "25", "--save", str(tmp_path), code=0)

@@ -437,6 +437,7 @@ def test_a_budget_that_is_used_up_proves_nothing() -> None:
     assert only(*wrong).outcome is VIOLATED
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     "how", [{"values": 5, "lost": 0.01}, {"kinds": ("add", "read", "write"), "values": 5, "lost": 0.002}]
 )
@@ -449,6 +450,7 @@ def test_a_violation_late_in_a_long_history_is_found_without_undoing_all_of_it(h
     assert verdict.outcome is VIOLATED
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize("values", [None, pytest.param(100, marks=pytest.mark.soak)])
 def test_a_hundred_thousand_operations_of_ten_clients(values: int | None, benchmark: Any) -> None:
     history = register_history(1, 100_000, values=values)

@@ -35,6 +35,7 @@ def leaders(timeline: Timeline, from_us: int, to_us: int) -> set[str]:
     return {original_name(name) for name, node in nodes if node.role is Role.LEADER}
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("folder", FOLDERS, ids=lambda it: it.name)
 def test_the_leader_in_a_finding_leads_at_the_first_step_or_at_the_time_that_the_finding_names(folder: Path) -> None:
     timeline = recorded(folder).timeline
@@ -46,6 +47,7 @@ def test_the_leader_in_a_finding_leads_at_the_first_step_or_at_the_time_that_the
         assert {*re.findall(r"[Ll]eader (n\d)", f"{it.headline} {it.effect}")} <= then, (it.headline, it.effect)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("name", ANSWERS)
 def test_a_node_is_called_the_leader_only_while_it_leads(name: str) -> None:
     timeline = recorded(OUTAGES / name).timeline

@@ -17,6 +17,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
 RANDOM = OUTAGES.parent / "random-outages"
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("folder", sorted(RANDOM.iterdir()), ids=lambda it: it.name)
 def test_the_answer_agrees_with_what_the_nodes_said_at_the_end(folder: Path) -> None:
     assert mistakes(folder) == []

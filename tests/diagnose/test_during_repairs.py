@@ -731,6 +731,7 @@ def test_a_copy_of_a_log_file_that_begins_with_an_unknown_flag_is_skipped(tmp_pa
     assert "is a copy" in " ".join(CliRunner().invoke(main, ["diagnose", str(tmp_path)]).stderr.split())
 
 
+@pytest.mark.soak
 def test_a_pod_can_have_more_earlier_runs_than_python_allows_nested_calls(tmp_path: Path) -> None:
     partial("last-container-after-four-kills", {"n1": 0, "n2": 0}, tmp_path)
     lines = (tmp_path / "n1.log").read_text().splitlines(keepends=True)

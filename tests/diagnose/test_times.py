@@ -10,6 +10,7 @@ from tests.diagnose.test_outages import ANSWERS, OUTAGES, diagnosed
 from tests.diagnose.test_short_outages import write_logs
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("name", ANSWERS)
 def test_a_finding_about_a_lost_role_has_the_time_of_the_loss(name: str) -> None:
     for path in (OUTAGES / name, *(OUTAGES / name).glob("n1.*")):

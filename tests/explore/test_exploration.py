@@ -147,6 +147,7 @@ def test_a_wrong_membership_change_is_marked_before_its_commit() -> None:
     )
 
 
+@pytest.mark.soak
 def test_a_wrong_match_index_is_marked_before_its_commit() -> None:
     timeline = breaks("match-on-rejection").timeline
     assert timeline is not None
@@ -218,6 +219,7 @@ def test_a_clean_answer_about_one_guarantee_holds_only_within_the_limits() -> No
     assert "With larger limits, the result can be different." in finished(exploration).sentences
 
 
+@pytest.mark.soak
 def test_a_story_names_the_first_voters_and_each_removed_voter() -> None:
     timeline = breaks("change-before-own-commit").timeline
     assert timeline is not None
@@ -311,6 +313,7 @@ def test_the_printed_limits_start_the_same_search(off: tuple[str, ...]) -> None:
     assert default_limits(off).changed(settings) == default_limits(()).changed(settings) == limits
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("variant", ["vote-twice", "commit-old-term-by-counting"])
 def test_a_shortest_run_names_its_limits(variant: str) -> None:
     settings = breaks(variant).sentences[-1].split("`")[1].split()
@@ -743,6 +746,7 @@ def test_a_node_that_had_no_vote_is_not_blamed_for_forgetting_it() -> None:
             assert timeline.state(beat.action_start - 1).nodes[beat.node].voted_for
 
 
+@pytest.mark.soak
 def test_figure_8_says_why_the_old_leader_still_leads_and_why_it_steps_down() -> None:
     lines = story(("commit-old-term-by-counting",))
 
@@ -789,6 +793,7 @@ def test_a_search_that_skips_steps_is_not_complete_and_says_why(goal: dict[str, 
     assert "No run within the limits" not in " ".join(result.sentences)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("guarantee", "more"), [("leader-completeness", "terms=2 commands=2"), ("log-matching", "commands=2")]
 )
@@ -874,6 +879,7 @@ def test_the_replay_confirms_each_guarantee_that_a_search_reports(variant: str) 
             assert guarantee in [it.invariant for it in replay(model, actions, guarantee)[1]]
 
 
+@pytest.mark.soak
 def test_different_entries_on_two_nodes_are_no_repeated_request() -> None:
     limits = "retries=1 commands=2 terms=3 elections=won"
     words = ["explore", "--off", "vote-without-comparing", "--property", "at-most-once", "--limit", limits]

@@ -22,10 +22,10 @@ from raftlab.scene.measure import width_of
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.session.parts import scenario_part
-from raftlab.web.serve import CHROMIUM
 from tests.exports.ranges import real, told
 from tests.own_raft.lines import DOUBLE_VOTE, recording
 from tests.scene.test_story import show
+from tests.web.conftest import FASTEST_CHROMIUM
 
 PAINTER = Path(raftlab.exports.__file__).parent / "page" / "painter.js"
 
@@ -91,10 +91,10 @@ def test_a_page_is_small_and_needs_nothing_from_anywhere() -> None:
 
 @pytest.fixture(scope="module")
 def chromium() -> Iterator[Browser]:
-    if CHROMIUM is None:
+    if FASTEST_CHROMIUM is None:
         pytest.skip("Chromium is not installed")
     with sync_playwright() as playwright:
-        yield playwright.chromium.launch(executable_path=CHROMIUM)
+        yield playwright.chromium.launch(executable_path=FASTEST_CHROMIUM)
 
 
 @pytest.fixture
@@ -139,6 +139,7 @@ def test_keys_and_links_go_from_beat_to_beat(tab: Page, address: str) -> None:
         assert tab.evaluate("location.hash") == f"#beat={number + 1}"
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(("caption", "count"), [("So entry 3", 2), ("Can n1 commit", 2), ("So n1 commits entry 3", 1)])
 def test_a_slow_message_stays_in_the_picture(tab: Page, tmp_path: Path, caption: str, count: int) -> None:
     story = scenario_part("joint-consensus").open().show

@@ -208,7 +208,7 @@ def test_a_file_without_a_date_keeps_the_times_of_its_lines(tmp_path: Path) -> N
 
 
 @pytest.mark.parametrize("form", ["gztar", "zip"])
-@pytest.mark.sample
+@pytest.mark.soak
 def test_the_zeros_in_the_folder_of_a_running_etcd_are_no_error(form: str, tmp_path: Path) -> None:
     wal = min(DATA.rglob("*.wal.gz"))
     (folder := tmp_path / "wal").mkdir()

@@ -91,6 +91,7 @@ def test_every_entry_is_told_as_the_wal_holds_it(imported: Imported, recorded: t
     assert {"entries", "terms", "votes"} <= set(imported.knows)
 
 
+@pytest.mark.sample
 def test_every_term_and_vote_is_told_as_the_wal_holds_it(imported: Imported, recorded: tuple[Path, list[Path]]) -> None:
     wals = _wals(recorded)
     keys = {wal.node: name for name, wal in wals.items()} | {"0": None}

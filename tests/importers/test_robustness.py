@@ -126,6 +126,7 @@ for path in sys.argv[1:]:
 """
 
 
+@pytest.mark.soak
 def test_a_line_of_64_megabytes_takes_little_memory(tmp_path: Path) -> None:
     good = sample("zap-1.log")
     long = tmp_path / "long.log"
@@ -139,6 +140,7 @@ def test_a_line_of_64_megabytes_takes_little_memory(tmp_path: Path) -> None:
     assert within(400, READ, str(long)).split() == [str(2 * lines + 1)] * 2
 
 
+@pytest.mark.soak
 def test_a_packed_file_that_would_fill_the_memory_is_refused(tmp_path: Path, full: bool) -> None:
     good, zeros = sample("zap-1.log"), bytes(1 << 20)
     in_gzip, in_zstd = tmp_path / "bomb.log.gz", tmp_path / "bomb.log.zst"

@@ -185,6 +185,7 @@ def test_a_habit_of_correct_code_breaks_no_rule(tmp_path, habit):
     assert check(tmp_path / "run.jsonl").broken == ()
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("seed", range(8))
 def test_a_random_run_of_our_engine_breaks_no_rule(tmp_path, seed):
     assert false_alarms(from_engine(seed), tmp_path) == []

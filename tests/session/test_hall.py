@@ -251,6 +251,7 @@ def test_a_repeated_answer_stays_in_the_picture() -> None:
     assert [(it.flight.source, it.flight.target) for it in flying] == [("n2", "n1")]
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("lesson", "step", "actions", "failure"),
     [
@@ -333,6 +334,7 @@ def test_the_chosen_node_answers_only_the_first_question() -> None:
     assert (view.scene.sentence, view.message) == ("Choose the other end of n2's link.", "")
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("lesson", "step"),
     [

@@ -1881,6 +1881,7 @@ def test_a_repaired_link_joins_the_working_links(*, both: bool) -> None:
         assert picture.one_way == (() if both else (("n3", "n4"),))
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("step", "beat", "refusals", "votes"), [(4, 1, 1, "1 of 3 pre-votes"), (9, -1, 3, "2 of 5 pre-votes")]
 )

@@ -358,6 +358,7 @@ def test_two_leaders_of_one_term_are_both_named() -> None:
     assert show.players[0].scene().sentence == "n1 and n3 are leaders in the same term."
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("lesson", "step", "end"),
     [

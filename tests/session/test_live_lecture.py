@@ -1494,6 +1494,7 @@ def test_a_candidate_cannot_win_a_term_after_the_students_saw_it_lose() -> None:
     assert "leader of term 2" not in after(5, 1, lost + " 2 r 3 r >").sentence
 
 
+@pytest.mark.soak
 def test_after_an_early_repair_the_captions_explain_the_second_entry_and_the_election() -> None:
     assert after(12, 2, "x >").sentence == 'n1 confirms "old+new", too.'
     assert after(12, 2, "x > >").sentence == 'n3 commits "old+new".'

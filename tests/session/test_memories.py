@@ -21,6 +21,7 @@ def is_ahead_of_log(row: Row) -> bool:
     return not set(filter(None, row.memory_line.split(" · "))) <= possible
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(("fault", "repair"), [("1 /", "x"), ("2 /", "x"), ("1 z", "1 z"), ("2 c", "2 r")])
 def test_a_memory_is_never_ahead_of_the_drawn_commit(fault: str, repair: str) -> None:
     for step, write, wait in product((0, 1, 2, 4, 6, 12), ("", "w"), (3, 5, 7)):

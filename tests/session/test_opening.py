@@ -161,6 +161,7 @@ def test_a_long_trace_on_standard_input_is_read_to_its_end(tmp_path: Path, monke
     assert len(open_traces(["-"]).timeline) == len(open_traces([str(file)]).timeline)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("form", ["plain", "gzip", "zip"])
 def test_a_long_standard_input_is_read_to_its_end(form: str, monkeypatch) -> None:
     log = gzip.decompress(data) if (data := Path(LOGS[0]).read_bytes()).startswith(b"\x1f") else data

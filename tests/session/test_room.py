@@ -416,7 +416,7 @@ def test_a_search_finds_more_damage_if_a_node_answers_before_it_saves(guarantee:
 
 
 @pytest.mark.parametrize("guarantee", ["Election Safety", "Log Matching"])
-@pytest.mark.sample
+@pytest.mark.soak
 def test_the_room_credits_other_problems_of_the_membership_bug(guarantee: str) -> None:
     off = ("change-before-own-commit",)
     trial = Room(off[0]).trial
@@ -582,6 +582,7 @@ def test_after_a_repair_the_game_says_why_two_leaders_do_not_talk(secret: str, c
     assert re.search(r"n1 (sees term 2 and )?steps? down\.", " ".join(story_of(room)))
 
 
+@pytest.mark.soak
 def test_figure_8_needs_no_late_message() -> None:
     assert not [it for it in story_of(at_the_end("commit-old-term-by-counting", "1")) if "late" in it]
 
@@ -607,6 +608,7 @@ def test_figure_8_explains_the_heartbeat_the_mistake_and_the_last_vote() -> None
     assert player.show.timeline.state(player.show.beats[-1].position).nodes["n2"].log.last_term == 2
 
 
+@pytest.mark.soak
 def test_figure_8_explains_the_vote_that_decides() -> None:
     room = at_the_end("figure-8", "2")
     player = room.panel().player
@@ -882,7 +884,7 @@ WITH_THE_RULE = {
 
 
 @pytest.mark.parametrize("variant", content().rules)
-@pytest.mark.sample
+@pytest.mark.soak
 def test_the_same_run_with_the_rule_on_differs_and_breaks_no_guarantee(variant: str) -> None:
     room = at_the_end(variant, "1")
     bad = story_of(room)
@@ -900,7 +902,7 @@ def test_the_same_run_with_the_rule_on_differs_and_breaks_no_guarantee(variant: 
     assert content().rules[variant].with_rule in room.panel().news
 
 
-@pytest.mark.sample
+@pytest.mark.soak
 @pytest.mark.parametrize("secret", suspects())
 def test_after_a_win_the_experiment_goes_well_with_the_rule_on(secret: str) -> None:
     room = after_experiment(secret, str([it.finds for it in content().experiments].index(secret) + 1))
@@ -971,6 +973,7 @@ def test_the_end_of_a_run_explains_the_name_of_the_guarantee(guess: str) -> None
     assert note.endswith("The broken guarantee is called “Linearizable Read”.")
 
 
+@pytest.mark.soak
 def test_the_story_of_a_false_confirmation_says_that_the_log_of_the_leader_is_empty() -> None:
     story = " ".join(story_of(at_the_end("acknowledge-past-message", "2")))
 
@@ -1213,6 +1216,7 @@ def test_a_refusal_that_never_reaches_the_asking_node_is_not_told() -> None:
     assert "says no" not in " ".join(story_of(room))
 
 
+@pytest.mark.soak
 def test_a_saving_that_leaves_out_an_entry_says_why() -> None:
     assert "began to save before it got" in " ".join(story_of(at_the_end("acknowledge-before-fsync", "1")))
 
@@ -1298,6 +1302,7 @@ def test_a_hint_says_why_two_elections_do_not_show_the_missing_check() -> None:
     assert "elect the third node" in room.panel().hint
 
 
+@pytest.mark.soak
 def test_experiment_6_says_how_the_data_differs() -> None:
     room = after_experiment("append-without-comparing", "6")
 
@@ -1818,6 +1823,7 @@ def test_with_the_rule_on_a_voter_saves_its_vote_before_it_answers() -> None:
     assert story[2] == "n2 finishes saving its term and vote. Now n2 sends its vote to n1."
 
 
+@pytest.mark.soak
 def test_the_partition_of_2020_says_why_commands_fail() -> None:
     room = at_the_end("partition-2020", "1")
     press(room, "left")
@@ -2324,6 +2330,7 @@ def last_picture_without(variant: str) -> Picture:
     return show.act(len(show.beats) - 1).end
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("variant", "states"),
     [("commit-past-message", ["committed"] * 3), ("commit-old-term-by-counting", ["waiting"] * 3)],

@@ -192,6 +192,7 @@ def without_privileges(code: str) -> subprocess.CompletedProcess[str]:
         Path("f").chmod(0o700)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("mode", [0o000, 0o444])
 def test_a_locked_folder_gives_a_message_and_following_goes_on(mode: int) -> None:
     result = without_privileges(f"""
@@ -253,6 +254,7 @@ def test_recent_files_that_are_no_paths_are_forgotten() -> None:
     assert remembered().recent == (("/a",),)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("make", [Path.mkdir, Path.touch])
 @pytest.mark.parametrize(
     "words",

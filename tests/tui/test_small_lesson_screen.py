@@ -38,6 +38,7 @@ async def test_n_stops_at_the_explanation(lesson: str, step: int) -> None:
         assert screen.play.index == step
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("key", ["n", "enter"])
 @pytest.mark.parametrize(
     ("lesson", "step", "keys"),
@@ -250,6 +251,7 @@ async def test_paxos_has_a_proposer_and_no_candidate() -> None:
         assert "candidate" not in words_on(app)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("lesson", "step", "wrong", "right"),
     [("quorum-math", 6, "5", "7"), ("final-exam", 25, "3 4 1 3", "3 4 2 3"), ("final-exam", 25, "2 4 2 3", "3 4 2 3")],
@@ -266,6 +268,7 @@ async def test_after_a_wrong_number_the_field_is_empty(lesson: str, step: int, w
         assert screen.play.passed
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("lesson", "step"), [("figure-8", 4), ("a-real-outage", 8), ("reads", 3), ("etcd-from-zero", 3)]
 )

@@ -61,6 +61,7 @@ def test_without_a_terminal_learn_lists_the_course() -> None:
     assert "The next lesson: raftlab learn why-logs" in done.stdout
 
 
+@pytest.mark.soak
 def test_after_the_whole_course_no_lesson_is_the_next_one() -> None:
     progress = Progress.open()
     for name in lesson_names():
@@ -96,6 +97,7 @@ def test_however_it_ends_the_terminal_is_given_back(trace: Path, how: str) -> No
     assert b"Traceback" not in terminal.output
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("typed", [b"\xe9", b"\x1b[M \xc8!"], ids=["a letter in Latin-1", "an old mouse click"])
 def test_bytes_that_are_not_utf_8_do_no_harm(trace: Path, typed: bytes) -> None:
     terminal = Terminal(["debug", str(trace)], 100, 30)
@@ -108,6 +110,7 @@ def test_bytes_that_are_not_utf_8_do_no_harm(trace: Path, typed: bytes) -> None:
     assert b"UnicodeDecodeError" not in terminal.output
 
 
+@pytest.mark.soak
 def test_a_pasted_log_line_with_colours_becomes_one_note(trace: Path) -> None:
     terminal = Terminal(["debug", str(trace)], 100, 30)
     assert terminal.read_until(b"A cluster of"), terminal.output[-2000:]
@@ -134,6 +137,7 @@ def test_a_note_is_kept_if_raftlab_ends_while_you_type(trace: Path, keys: bytes,
     assert all(it in Path(f"{trace}.notes.yaml").read_text() for it in (old, "unfinished"))
 
 
+@pytest.mark.soak
 def test_ctrl_c_works_after_a_paste_without_an_end_marker(trace: Path) -> None:
     terminal = Terminal(["debug", str(trace)], 100, 30)
     assert terminal.read_until(b"A cluster of"), terminal.output[-2000:]
@@ -159,6 +163,7 @@ def test_a_terminal_that_hangs_up_ends_it(trace: Path, how: str) -> None:
     assert terminal.process.wait(10) == 129
 
 
+@pytest.mark.soak
 def test_a_lone_sigcont_does_not_leave_the_terminal_raw(trace: Path) -> None:
     script = "exec 3<&0; $0 -m raftlab debug $1 <&3 & trap 'kill -CONT $!' USR1; wait; wait; stty -a; echo finished"
     shell = Terminal(["-c", script, sys.executable, str(trace)], 100, 30, ["bash"])
@@ -175,6 +180,7 @@ def test_a_lone_sigcont_does_not_leave_the_terminal_raw(trace: Path) -> None:
     shell.close()
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     "start", ["$0 -m raftlab debug $1", "($0 -m raftlab debug $1; exit)"], ids=["alone", "in make"]
 )
@@ -196,6 +202,7 @@ def test_ctrl_z_goes_back_to_the_shell_and_fg_returns(trace: Path, start: str) -
     assert shell.close() == 0, shell.output[-3000:]
 
 
+@pytest.mark.soak
 def test_kill_ends_a_suspended_raftlab(trace: Path) -> None:
     script = "set -m; $0 -m raftlab debug $1; kill %1; wait -f %1; echo ended"
     shell = Terminal(["-c", script, sys.executable, str(trace)], 100, 30, ["bash"])

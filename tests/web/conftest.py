@@ -12,6 +12,9 @@ from raftlab.cli.bench.site import wait_until_kept
 from raftlab.web.build import build, find_node
 from raftlab.web.serve import CHROMIUM, serving
 
+FASTEST_CHROMIUM = shutil.which("chromium-headless-shell") or CHROMIUM
+"""The shell is Chromium without its toolbars. The toolbars take half of the time of a short test."""
+
 _STILL_WHILE_WAITING = """
 .start-logo i:nth-child(n) { animation: none; }
 body[data-state="busy"]::after { animation: start-appear 0s 0.5s backwards; }
@@ -42,10 +45,8 @@ def chromium(site):
     from playwright.sync_api import sync_playwright
 
     with sync_playwright() as playwright:
-        # The shell is Chromium without its toolbars. These take half of the time of a short test.
-        program = shutil.which("chromium-headless-shell") or CHROMIUM
         # Most pages live for a few seconds. Chromium's second compiler for WebAssembly would only waste time.
-        yield playwright.chromium.launch(executable_path=program, args=["--js-flags=--liftoff-only"])
+        yield playwright.chromium.launch(executable_path=FASTEST_CHROMIUM, args=["--js-flags=--liftoff-only"])
 
 
 @pytest.fixture(scope="module")

@@ -267,6 +267,7 @@ def test_a_visitor_hears_nothing_about_older_entries_after_the_leader_crashes():
         assert "older entries" not in reader.view.text
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("at_ms", range(0, 15_000, 500))
 def test_a_crash_of_the_leader_does_not_commit_its_waiting_entry(at_ms):
     reader = Reader("")

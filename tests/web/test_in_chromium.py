@@ -57,6 +57,7 @@ def test_files_open_although_the_page_has_changed_behind_the_file_dialog(visit):
     page.get_by_text("Do this first").wait_for(timeout=60_000)
 
 
+@pytest.mark.soak
 def test_deeply_nested_input_does_not_end_python(visit, tmp_path):
     deep = '{"a":' * 20_000 + "1" + "}" * 20_000
     (tmp_path / "deep.json").write_text(deep + "\n")
@@ -85,6 +86,7 @@ def python_is_late(page, address, first="canvas"):
     page.wait_for_selector("body[data-state=still], body[data-state=moving]")
 
 
+@pytest.mark.soak
 def test_on_a_bad_network_the_home_page_moves_keeps_an_early_click_and_says_what_is_wrong(chromium, site):
     with chromium.new_page() as page:
         page.context.route(re.compile(r"(pages|logs|rest)\.bin"), lambda route: route.abort())
@@ -230,6 +232,7 @@ def test_the_keyboard_alone_plays_a_whole_lesson_on_a_phone(visit):
     assert [it.split("/")[-2] for it in loaded if it.endswith("/lesson.yaml")] == ["02-quorum-math"]
 
 
+@pytest.mark.soak
 def test_a_shared_moment_appears_in_another_page_and_a_clicker_presents(visit):
     page = visit("#/watch/figure-8?seed=3&step=99", permissions=["clipboard-read"])
     page.get_by_text("Let time pass").press("c")
@@ -267,6 +270,7 @@ def test_a_chinese_browser_gets_chinese_until_the_reader_switches(visit, site):
     assert page.inner_text("button.language") == "中文"
 
 
+@pytest.mark.soak
 def test_a_clicker_works_in_the_teachers_window(visit):
     page = visit("#/present/lecture?scene=5", reduced_motion="reduce")
     page.mouse.move(700, 880)
@@ -315,6 +319,7 @@ def test_back_and_forward_keep_the_open_files_but_a_link_asks_for_new_files(visi
     assert "Drop your log files here" in page.inner_text(".debug")
 
 
+@pytest.mark.soak
 def test_the_rotated_files_of_a_dropped_folder_belong_to_one_node(visit, tmp_path):
     for log in data_path("lessons", "22-a-real-outage", "outage").glob("*.gz"):
         (tmp_path / log.stem).write_bytes(gzip.decompress(log.read_bytes()))

@@ -348,6 +348,7 @@ def test_the_hall_does_not_repair_a_healthy_network():
     assert "The network isn't cut." in hall.view.text
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("page", ["watch", "present/scenario"])
 @pytest.mark.parametrize(("step", "keys"), [(1, ["pageup"]), (2, []), (99, ["pagedown"])])
 def test_a_frame_gives_the_clicker_back_at_both_ends(page, step, keys):

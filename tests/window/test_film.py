@@ -73,6 +73,7 @@ def part_of(story: Show, rule: str = "") -> Part:
     return Part("name", "Title", lambda: Player(Lane(story.timeline), story), rule)
 
 
+@pytest.mark.soak
 def test_a_storyboard_has_the_beats_of_all_scenes(short: Show, tmp_path: Path) -> None:
     storyboard([part_of(short)] * 3, tmp_path / "board.png", DARK)
     storyboard([part_of(short)] * 5, tmp_path / "board.pdf", DARK)
