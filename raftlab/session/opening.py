@@ -184,9 +184,10 @@ def has_events(name: str) -> bool:
     return False
 
 
-def scenario_names() -> list[str]:
+@cache
+def scenario_names() -> tuple[str, ...]:
     """Return the sorted names of the built-in scenarios. `shipped_scenarios` has the order for teaching."""
-    return sorted(path.stem for path in data_path("lessons", "scenarios").glob("*.yaml"))
+    return tuple(sorted(path.stem for path in data_path("lessons", "scenarios").glob("*.yaml")))
 
 
 def shipped_scenarios() -> list[Scenario]:

@@ -187,7 +187,7 @@ def test_the_numbers_in_a_story_are_those_of_the_run(name: str) -> None:
 def test_they_are_listed_in_the_order_of_teaching() -> None:
     found = shipped_scenarios()
 
-    assert sorted(it.name for it in found) == ALL
+    assert sorted(it.name for it in found) == list(ALL)
     assert [it.name for it in found[:5]] == [
         "healthy-cluster", "leader-crash", "split-vote", "symmetric-partition", "lagging-follower",
     ]  # fmt: skip

@@ -197,7 +197,7 @@ def test_a_scenario_of_ones_own_has_the_name_of_its_file(tmp_path: Path) -> None
     (tmp_path / "mine.yaml").write_text("nodes: 3", "utf-8")
 
     assert open_scenario(str(tmp_path / "mine.yaml")).name == "mine"
-    assert scenario_names() == sorted(scenario_names())
+    assert list(scenario_names()) == sorted(scenario_names())
 
 
 # -- parts of a run -----------------------------------------------------------------------------------------------
