@@ -39,7 +39,8 @@ def add_lines(automatic: list[Beat], lines: Sequence[StoryLine], timeline: Timel
     for beat in written:
         beat.weight = WRITTEN
     kept = [] if skips_all else [beat for beat in automatic if beat not in written]
-    return sorted([*written, *kept], key=lambda beat: (beat.position, beat.question is None))
+    # At the same position, the author's beats come first. So no automatic beat answers a question too early.
+    return sorted([*written, *kept], key=lambda beat: beat.position)
 
 
 def _skipped(automatic: list[Beat], line: StoryLine, timeline: Timeline) -> list[Beat]:
