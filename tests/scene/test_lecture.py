@@ -347,7 +347,7 @@ def test_the_caption_before_a_commit_names_the_command() -> None:
 def test_the_hall_sees_which_voters_confirm_the_new_list() -> None:
     (step,) = steps(scene(12), "down.left")
     act = scene(12).act(step)
-    assert (act.start.row("n1").role, act.end.row("n1").role) == ("leader", "follower")
+    assert (act.start.row("n1").role, act.end.row("n1").role) == ("leader", "former")
     assert [bar.counted for bar in act.end.bars] == [("n3", "n4")]
 
 

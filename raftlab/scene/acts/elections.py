@@ -205,7 +205,8 @@ def show_step_down(director: Director, beat: StepDown) -> Act:
         cluster = director.state(beat.position - 1)
         index = cluster.nodes[node].commit_index
         bars = director.entry_bars(cluster, node, confirmed_by(cluster.nodes[node], index), index)
-        act = replace(act, start=director.show(beat.position - 1))  # The previous beat can have shown the commit.
+        start = director.show(beat.position - 1)  # The previous beat can have shown the commit.
+        act = Act(start, with_roles(act.end, {node: "former"}))
         return act.changed(lambda it: replace(it.without_pale_nodes(), bars=bars))
     if sender is None or act.start.row(sender) is None:
         return act
