@@ -216,7 +216,7 @@ def test_nobody_commits_the_joint_entry_if_two_new_voters_crash_at_the_question(
     [
         ("no longer counts itself", "/ 1 2 3 enter", "n1"),
         ("store entry 4", "1 c", "n1"),
-        ("So n2 and n3 still count", "", "n1"),
+        ("n2 to n5 still use", "", "n1"),
         ('confirm "new"', "", "n1 n2 n3"),
     ],
 )
@@ -227,7 +227,7 @@ def test_the_leader_gets_its_dashed_ring_before_the_other_old_voters(caption: st
 
 
 def test_the_old_voters_are_not_pale_while_the_caption_is_about_them() -> None:
-    rows = scene_after("joint-consensus", "So n2 and n3 still count", "").after.rows
+    rows = scene_after("joint-consensus", "n2 to n5 still use", "").after.rows
 
     assert not any(it.is_dim for it in rows)
 
@@ -418,12 +418,6 @@ HALVES = "/ 1 2 3 enter"
         ("exactly-once", "Now entries 2 and 3", "2 c > > > > > > 1 r", "commits the older entry 2 and entry 3."),
         (SINGLE, "removes n3", "/ 1 3 enter", "can't reach n2 and n4. Leader n1 reaches too few voters"),
         (SINGLE, "counts n4", "2 c 1 c", "uses the new list of voters in entry 16. Too few voters still run."),
-        (
-            SINGLE,
-            "removes n3",
-            "1 c",
-            "Both lists still have a running majority.",
-        ),
         (JOINT, "n1 adds entry 4", HALVES, "no vote from an old voter. It needs votes from 2 old voters."),
         (JOINT, "n1 adds entry 4", HALVES, "n1 has no votes. It isn't in its own list of voters."),
         (JOINT, "no longer counts itself", "1 c", "No running node uses the new list of voters in entry 4."),
@@ -452,8 +446,9 @@ def test_a_leader_that_reaches_most_nodes_can_still_reach_too_few_voters() -> No
     assert weak_leader(cluster) == "Leader n1 reaches too few voters to commit new entries."
 
 
-def test_a_crash_gets_no_verdict_if_a_list_on_its_way_can_change_the_majority() -> None:
-    crash, *later = captions_after(SINGLE, "removes n3", "3 c 1 c")
+@pytest.mark.parametrize("keys", ["1 c", "3 c 1 c"])
+def test_a_crash_gets_no_verdict_if_one_of_two_lists_has_a_running_majority(keys: str) -> None:
+    crash, *later = captions_after(SINGLE, "removes n3", keys)
 
     assert crash == "Leader n1 crashes. No running node uses the new list of voters in entry 29."
     assert any("becomes the leader" in it for it in later)
@@ -804,3 +799,24 @@ def test_followers_that_keep_up_with_a_busy_leader_miss_no_entries() -> None:
     last = presenter_after("constrained-election", "n5 reaches n2", "w").player.show.beats[-1]
 
     assert (last.sentence, last.reason) == ("n1 leads. It gets no answers from n5.", "")
+
+
+def test_a_question_follows_the_caption_whose_picture_it_keeps() -> None:
+    assert scene_after("removed-leader", "still leads", ">").question is not None
+
+
+def test_a_candidate_without_a_vote_gets_its_reason_at_its_first_election() -> None:
+    scene = scene_after("removed-leader", "n1 adds entry 2", "1 c > > > > 1 r >")
+
+    assert scene.sentence == "n1 asks for votes in term 2."
+    assert scene.reason.startswith("n1 doesn't know that its removal is committed.")
+
+
+@pytest.mark.parametrize(
+    ("name", "caption", "node"), [("removed-leader", "steps down", "n1"), ("bridge-partition", "Does n3 get", "n3")]
+)
+def test_a_node_stays_beside_its_bar(name: str, caption: str, node: str) -> None:
+    picture = scene_after(name, caption, "").after
+
+    assert [it.node for it in picture.bars] == [node]
+    assert picture.row(node).role != "follower"

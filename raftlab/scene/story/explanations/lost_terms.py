@@ -10,7 +10,15 @@ from raftlab.core.messages import RequestVote
 from raftlab.core.model import CANDIDATE, CRASHED
 from raftlab.core.quorum import counted_voters, uncounted_voters, voters_of
 from raftlab.language import listed, sentence_count, sentences, tr, tr_count
-from raftlab.scene.reach import commits_lists_first, config_of, has_majority, members, messages_on_their_way, runs
+from raftlab.scene.reach import (
+    commits_lists_first,
+    config_of,
+    has_majority,
+    is_voter,
+    members,
+    messages_on_their_way,
+    runs,
+)
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.beat_families import ElectionBeat, ElectionResult, SplitVote, StepDown
 from raftlab.scene.words import list_or_count
@@ -216,6 +224,8 @@ def _why_nobody_wins(timeline: Timeline, term: int, end: int) -> str:
 
 def why_term_is_old(cluster: Cluster, node: str, term: int) -> str:
     """If a candidate starts a term that is too low or already has a leader, say why. Otherwise return ""."""
+    if not is_voter(cluster, cluster.nodes[node]):
+        return ""  # People first need to know why a node without a vote starts an election at all.
     highest, leader = max(it.current_term for it in cluster.nodes.values()), cluster.leader()
     if term < highest:
         text = tr("{node} hasn't heard of term {highest}, so it starts only term {term}.")

@@ -108,9 +108,6 @@ def unused_list(cluster: Cluster, name: str) -> str:
     if not is_newest or {*voters_of(old)} == {*voters_of(new)}:
         return ""
     text = tr("No running node uses the new list of voters in entry {index}.", index=leader.config_index)
-    if is_quorum(old, live) and is_quorum(new, live):
-        both = tr("Both lists still have a running majority.")
-        return sentences(text, both if len(sides(cluster, only_running=True)) == 1 else "")
     is_enough = has_majority(cluster) or is_quorum(old, live) or is_quorum(new, live)
     return sentences(text, "" if is_enough else tr("Too few voters still run."))
 
