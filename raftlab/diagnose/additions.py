@@ -120,6 +120,8 @@ def _fits_the_kind(change: Change, case: Case) -> bool:
     """Return whether such a change can cause this kind of trouble."""
     if case.kind == "stopped" and change.kind in _NO_CAUSE_OF_A_SIGNAL:
         return False
+    if case.kind == "forced-new-cluster" and change.is_membership:
+        return change.node not in case.history.have_run()  # A voter that never runs can be the reason for the flag.
     if case.kind == "all-ended" and change.is_new_flag:
         return False  # A step about an earlier restart would look like a part of the crash.
     if change.flag in _CLEANUP_FLAGS:

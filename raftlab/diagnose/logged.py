@@ -96,6 +96,8 @@ class Logged(Struct, frozen=True):
     no_certificate: str = ""  # The other end sends no certificate.
     unlisted: str = ""  # The certificate doesn't list the address that its node uses.
     user: str = ""  # The user of a failed login or of a new password.
+    no_permission: str = ""  # The user's roles don't allow the request.
+    denied_user: str = ""  # The user of this request.
     role: str = ""  # The role that loses a permission.
     no_login: str = ""  # The client sends no user name.
 

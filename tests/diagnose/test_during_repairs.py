@@ -57,6 +57,8 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "one-link-repaired", "damaged-wal-then-port", "accept-fails", "killed-in-turn", "tiny-delay-then-slow-disk",
 "all-quotas-lowered", "majority-rolled-back", "rolled-back-with-another-leader", "typo-then-crash", "full-and-one-down",
 "forced-after-lost-disks", "power-cut-damages-two", "slow-start-with-old-id",
+"forced-twice-old-side-leads", "second-voter-never-starts", "second-voter-starts-late", "client-expired-everywhere",
+"swapped-with-quiet-leader", "permission-revoked",
 "single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 "cut-off-after-the-step-down" is "cut-off-while-one-is-down", but n2's first election comes one second later.
 "leader-hangs-in-shutdown" and "hung-leader…" are edited: n3 ignores vote requests instead of ending its shutdown.

@@ -29,6 +29,7 @@ _PLACEHOLDERS: Final = {
     "CONTROLLER": tr("CONTROLLER is the host and port of a controller."),
     "DATA_DIR": tr("DATA_DIR is the node's data directory."),
     "DB": tr("DB is a backup, or `member/snap/db` in a data directory."),
+    "DENIED_USER": tr("DENIED_USER is the name of this user."),
     "DISCOVERY_URL": tr("DISCOVERY_URL is the value of `--discovery`."),
     "EACH_NODE": EACH_NODE,
     "FILE": tr("FILE is the snapshot file."),

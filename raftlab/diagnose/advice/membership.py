@@ -7,6 +7,7 @@ from msgspec.structs import replace
 from raftlab.diagnose.advice.commands import filled
 from raftlab.diagnose.advice.starts import NEEDS_A_MAJORITY
 from raftlab.diagnose.evidence import Evidence
+from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import is_majority
 from raftlab.diagnose.outcome import DATA_IS_GONE, not_back_after
@@ -96,18 +97,23 @@ def with_forced_start_warning(known: Evidence, finding: Finding) -> Finding:
     The flag can delete entries that the database already has. An added node reads only the log, so it lacks them.
     """
     # The advice for a forced start adds nodes only to the old cluster. But an earlier start can have made that one.
-    own_starts = 1 if finding.kind == "forced-new-cluster" and not known.two_remain() else 0
-    if len(known.history.all("forced-new-cluster")) <= own_starts or known.ending.all_restored:
+    is_own = finding.kind == "forced-new-cluster" and not known.two_remain()
+    own_start = known.history.last("forced-new-cluster", finding.nodes[0]) if is_own else None
+    starts = [it for it in known.history.all("forced-new-cluster") if it is not own_start]
+    if not starts or known.ending.all_restored:
         return finding
-    warning = tr(
-        "The files show an earlier start with `--force-new-cluster`. "
-        "Did that start create the cluster that you keep? Then an added node can lack confirmed keys. "
-        "In that case, skip the command below. Instead, save a snapshot, if possible of the node that had the flag. "
-        "Then stop all nodes, and restore each node from this snapshot."
+    text = tr(
+        "The files show that {nodes} started with `--force-new-cluster`, first at {time}. "
+        "If the cluster that you keep comes from such a start, an added node can lack confirmed keys. "
+        "In that case, don't remove or add a node. Instead, save a snapshot of the cluster that you keep. "
+        "If {nodes} <nodes:runs|run> in this cluster, take the snapshot from <nodes:this node|one of these nodes>. "
+        "Then stop all nodes, keep their data, and restore each node from the snapshot. "
+        "The old data of {nodes} can have keys that the snapshot lacks. "
+        "`raftlab guide real-etcd` shows how you restore the nodes and copy these keys."
     )
-    actions = (
-        replace(it, risk=sentences(it.risk, warning)) if it.purpose == "add-node" else it for it in finding.do_first
-    )
+    warning = fill(text, {"nodes": sorted({it.node for it in starts}), "time": known.time(starts[0].at_us)})
+    adds = "add-node", "add-node-later"
+    actions = (replace(it, risk=sentences(it.risk, warning)) if it.purpose in adds else it for it in finding.do_first)
     return replace(finding, do_first=tuple(actions))
 
 

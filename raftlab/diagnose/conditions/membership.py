@@ -99,6 +99,21 @@ def _out_of_reach(case: Case) -> list[str]:
     return [] if len(case.voters) - len(silent) >= case.majority else silent
 
 
+def add_searches_after_restarts(case: Case) -> None:
+    """If only the new voter is silent, let the case go on after the node's restarts. A restart doesn't repair this."""
+    history, (new,) = case.history, case.membership.new_voter
+    if case.membership.also_silent or any(it.restored for it in history.all("started", case.node, case.end_us)):
+        return  # After a restore, a separate finding says that the new cluster lacks this voter.
+    for search in history.all("search", case.node, case.end_us + 1):
+        has_answered = history.about("connected", new, case.start_us, search.at_us)
+        has_changed = {*history.voters(case.node, search.at_us)} != {*case.voters}
+        had_leader = case.is_back or history.first("new-leader", start_us=case.start_us, end_us=search.at_us)
+        if has_answered or has_changed or had_leader:
+            return
+        case.end_us = search.end_us
+        case.mark("back", search.marks.get("back"))
+
+
 def add_address_of_new_voter(case: Case) -> None:
     """Add the new voter's ID, and an error that shows its address. This address can have a typing mistake."""
     (new,) = case.membership.new_voter

@@ -79,6 +79,7 @@ Purpose = Literal[
     "equal-limits",  # The action gives the nodes in `stops` the same size limit as the other nodes.
     "drop-new-voter",  # The action points to the rebuild of another finding. If possible, that rebuild replaces it.
     "add-node",  # The command adds a node to the cluster.
+    "add-node-later",  # The text says to add a node when the other nodes work again. It has no command.
     "remove-new-voter",  # The command removes an added voter that has never answered.
     "prepare-rebuild",  # The action says when to rebuild the cluster. The actions of "rebuild" follow it.
     "prepare-restore",  # The action stops all nodes. The restore then uses their databases as they are.

@@ -141,7 +141,7 @@ signs:
   token-signature: ['failed to parse (a JWT|jwt) token…(?P<error>signature is invalid|crypto/\w+: verification error)']
   access-denied:
     - '\(user: {user}, error: (?P<error>auth: authentication failed[\w ,]*)'
-    - '(?P<error>auth: (permission denied|(?P<no_login>user name is empty)|authentication failed|revision in header is old))'
+    - '(username: {denied_user}, error: )?(?P<error>auth: ((?P<no_permission>permission denied)|(?P<no_login>user name is empty)|authentication failed|revision in header is old))'
     - '(?P<error>invalid authentication)…\buser:? {user}'
     - '(?P<error>invalid (auth|JWT) token|invalid authentication|failed to parse a JWT token)'
   # `etcdctl auth enable` first gets the error about the root role. Then it adds this role, and tries again.
@@ -565,6 +565,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
         reason: "It is normal if the first command reports an error about {node}."
       - text: "{?is_needed}When all other nodes are healthy, remove {node}. Add it again with an empty directory."
         wipes: true
+        purpose: add-node-later
         reason: *start-again
       - &replace-node
         text: "{?enough}{?!is_needed}{?several}{?shows_majority}Remove {node} from the cluster, and add it again."
@@ -692,7 +693,12 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       command: etcdctl auth disable
       risk: "Risk: without authentication, everybody who reaches etcd can read and change all keys."
     - {text: "Check the password and the roles of the user `{user}`. The client must use the current password.", command: "etcdctl user get {user} --detail"}
-    - {text: "{?!no_login}{?!user}Check the client's user name, password and roles.", command: etcdctl user get USER --detail}
+    - {text: "Check the roles of the user `{denied_user}`. etcd refused a request of this user.", command: "etcdctl user get {denied_user} --detail"}
+    - {text: "{?!no_login}{?!user}{?!denied_user}Check the client's user name, password and roles.", command: etcdctl user get USER --detail}
+    - text: "{?no_permission}If the user should have the missing permission, give it to one of the user's roles."
+      command: etcdctl role grant-permission ROLE --prefix readwrite PREFIX
+      risk: "Risk: each user with this role can then read and change all keys that begin with PREFIX."
+      reason: ROLE is the name of the role. PREFIX is the start of the keys that it needs. If the role needs only one key, leave out `--prefix`. If it only reads, use `read` instead of `readwrite`.
   request-failed: [{text: "Read the failed request in the log file. Find the client that sends this request."}]
   cleanup-fails: [{text: "Check {node}'s free disk space, and the size of its database.", command: "df -h; etcdctl --endpoints={client_url} endpoint status -w table"}]
   memory-fault:
@@ -961,17 +967,23 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       text: "{?only_one}{?!old_side}{?!empty}You have saved the data of the cluster that you gave up. From this data, copy the keys that the repaired cluster lacks. In the command, this data is OTHER_DATA."
     - text: "{?only_one}{?!old_side}Don't rebuild the cluster from {node}: it started without data at {empty.time}. If {node} is running, stop it. If the other nodes are down, start them with their data."
       reason: "If {node}'s earlier data still exists, keep a copy of it. Perhaps it has changes that the other nodes don't have."
-    - text: "{?only_one}{?!old_side}{?empty}When the other nodes have a leader, remove {node} from their cluster. Then add {node} again. Don't use `--force-new-cluster` when you start {node}."
+    - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
+      wipes: true
+      reason: "If {node} starts with this data, the other nodes stop."
+    - &rejoin-forced
+      text: "{?only_one}{?!old_side}{?empty}When the other nodes have a leader, remove {node} from their cluster. Then add {node} again. Don't use `--force-new-cluster` when you start {node}."
       risk: "Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
       wipes: true
       purpose: add-node
       removes_node: true
       command: *add-again
       reason: *join-old-cluster
-    - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
-      wipes: true
-      reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`."
-      risk: "Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
+    - <<: *rejoin-forced
+      text: "{?only_one}{?old_side}Remove {node} from the old cluster. Then add {node} again. Don't use `--force-new-cluster` when you start {node}."
+    - <<: *put-keys
+      text: "{?only_one}{?old_side}Your copy of {node}'s data can have keys that the repaired cluster lacks. Copy these keys. In the command, this data is OTHER_DATA."
+    - <<: *put-keys
+      text: "{?only_one}{?!old_side}{?empty}If you have kept data of {node}, it can have keys that the repaired cluster lacks. Copy these keys. In the command, this data is OTHER_DATA."
     - <<: *save-other-keys
       text: "{?!only_one}Choose the cluster whose data you want to keep. Save a snapshot of each other cluster. If a cluster doesn't answer, copy its data directories instead."
     - <<: *restore-forced
@@ -1044,9 +1056,9 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
   client-expired:
     - text: "{?refusal}On each node, check the dates of the certificate in `--cert-file`. If a certificate has expired, renew it and skip the next step."
       reason: etcd also connects to itself. For that connection, it uses this certificate as its client certificate.
-    - text: "Check the clock of {first}. If this clock is right, renew the certificate of the program at {address}."
+    - text: "Check the certificate of the program at {address}. If it has expired, renew it."
       command: openssl x509 -noout -subject -dates -in CERT
-      reason: Check the dates of the CA file, too. With kubeadm, `kubeadm certs check-expiration` shows all dates.
+      reason: "If it is still valid, check the <others:clock|clocks> of {others}. Check the dates of the CA file, too. With kubeadm, `kubeadm certs check-expiration` shows all dates."
   no-shared-cipher:
     - text: "Compare `--cipher-suites` on {others}. Correct or remove this flag, and restart the changed nodes one by one."
       reason: The suites must also fit the certificates. For example, a suite with `ECDSA` in its name can't use an RSA key.

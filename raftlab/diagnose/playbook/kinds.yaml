@@ -1260,7 +1260,7 @@ killed:
     - "{node} probably crashed or was killed."
   effect:
     - "{?ignoring}After the last heartbeat, a follower ignores vote requests for one election timeout."
-    - &replaced "{?added_again}Somebody removed {node} and added it again. It started as a new node at {back.time}."
+    - &replaced "{?added_again}Somebody added {node} to the cluster again. It started as a new node at {back.time}."
     - "{?unseen}{?back}{?!observer}{node} ended between {alive.time} and its next start at {time}."
     - "{?unseen}{node} ended between {alive.time} and {time}. It restarted at {back.time}."
     - "{?unseen}{node} ended between {alive.time} and {time}."
@@ -1572,7 +1572,7 @@ new-voter-missing:
   sign: search
   each: sign
   when: [find_too_few_answers, find_silent_new_voter]
-  add: [add_address_of_new_voter, add_stops_of_old_voters, add_other_candidates, add_time_without_any_leader]
+  add: [add_searches_after_restarts, add_address_of_new_voter, add_stops_of_old_voters, add_other_candidates, add_time_without_any_leader]
   unless: [node, cut, pause]
   headline:
     - "{?all_signalled}{?stopped_first}{also_silent} <also_silent:was|were> stopped with a signal. Then somebody added a new node, but it didn't answer. So leader {node} lost its majority."
@@ -1837,7 +1837,7 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
   headline:
     - "{?refusal}A certificate expired on {date}. It is probably in {first}'s own `--cert-file`."
     - "The client certificate from {sender} expired on {date}."
-  effect: "New connections with this certificate fail. Connections that are already open can still work."
+  effect: ["{?!refusal}{others} refused an expired certificate from this address. New connections with this certificate fail. Connections that are already open can still work.", "New connections with this certificate fail. Connections that are already open can still work."]
   steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate. This client can be etcd itself: it connects to its own port with the certificate in `--cert-file`.", last: *same-problem}
 connection-rejected:
   merges_into: connections-rejected

@@ -267,7 +267,7 @@ class CaseFacts:
 
     @property
     def added_again(self) -> bool:
-        """Before the trouble ends, somebody removes the node and adds it again."""
+        """Before the trouble ends, the node loses its place in the cluster, and somebody adds it again."""
         back = self._case.marks.get("back")
         alive = self._case.marks.get("alive")
         if back and alive and back.has_no_data and is_added(self._history, self.node, alive.at_us, back.at_us):

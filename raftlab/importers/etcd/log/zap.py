@@ -35,6 +35,8 @@ _WITH_CLUSTER: Final = (
 """These lines show the cluster's ID, even if a rotated file lacks the start."""
 _FLAG: Final = re.compile(r"'--?([\w-]+)(=|', '(?!-))?([^']*)")
 """Finds each flag, separator and value in a printed list, such as `['--name=n1', '--data-dir', 'd', '--debug']`."""
+_USER: Final = re.compile(r'header:<ID:\d+ username:"([\w.@-]+)"')
+"""Finds the user of a request. A name with other characters could look like the words of another error."""
 _LARGE_READ: Final = re.compile(r'key:"([^"]+)".*range_response_count:\d+ size:(\d{7,})')
 """Finds the key of a read request and the size of its answer, if the answer has at least 1 MB."""
 
@@ -169,5 +171,7 @@ def _server(line: _ZapLine, text: str) -> str | None:
             return line.add("note", (_note(line, text),))
         case _ if line.text("level") in ("warn", "error") and not NOISE.match(text):
             level = "error" if line.text("level") == "error" else "warning"
-            return line.add("note", (f"{level}: {_with_fields(text, line.fields)}",))
+            user = _USER.match(line.text("request")) if line.text("error") == "auth: permission denied" else None
+            fields = {**line.fields, "username": user[1]} if user else line.fields
+            return line.add("note", (f"{level}: {_with_fields(text, fields)}",))
     return NOT_RAFT

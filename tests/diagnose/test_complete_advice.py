@@ -1,0 +1,57 @@
+"""The advice must have each step that another step needs, and the answer must tell one outage only once."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+from raftlab.diagnose.rendering import with_short_rebuild
+from raftlab.session.debug.view import words_of_event
+from tests.diagnose.test_outages import OUTAGES, diagnosed, recorded
+from tests.diagnose.test_ways_through_the_advice import REPAIRS, answer
+
+GROUPS = "outages", "during-repairs", "late-repairs", "member-changes", "rebuilds", "restarts"
+FOLDERS = sorted(it for group in GROUPS for it in (OUTAGES.parent / group).iterdir() if it.is_dir())
+OWN_FILE = r"\b\w+\.sh\b|\bnow\.db\b"
+
+
+@pytest.mark.parametrize("folder", FOLDERS, ids=lambda it: f"{it.parent.name}/{it.name}")
+def test_a_step_names_a_file_only_if_this_step_or_an_earlier_one_makes_it(folder: Path) -> None:
+    for found in (diagnosed(folder), with_short_rebuild(diagnosed(folder))):
+        made: set[str] = set()
+        announced: set[str] = set()
+        for action in (it for finding in found.findings for it in finding.do_first):
+            made.update(re.findall(rf"(?:>|snapshot save) ({OWN_FILE})", action.command))
+            text = " ".join((action.text, action.risk, action.command, action.reason))
+            text, *later = re.split("the steps? about", text)  # These words only point to a later step.
+            announced.update(re.findall(OWN_FILE, " ".join(later)))
+
+            assert made.issuperset(re.findall(OWN_FILE, text)), action.text
+        assert announced <= made
+
+
+@pytest.mark.parametrize(
+    ("folder", "right", "wrong"),
+    [
+        ("forced-twice-old-side-leads", "can lack confirmed keys.*member add n1.*> keys.sh.*> writes.sh", "Did that"),
+        ("forced-twice-old-side-leads", "n1 started with `--force-new-cluster`, first at 09:54:11", "had the flag"),
+        ("forced-twice-old-side-leads", "Somebody added n3 to the cluster again", "Somebody removed n3"),
+        ("forced-twice-old-side-leads", "1  09:54:41  n1 starts with", "Somebody adds n3"),
+        ("second-voter-never-starts", "09:49:31. At 09:50:03, it still had no leader", "could not reach a majority"),
+        ("second-voter-starts-late", "29.5 s", "12.5 s"),
+        ("client-expired-everywhere", "n1, n2 and n3 refused.*first: Check the certificate", "clock of n1\\."),
+        ("swapped-with-quiet-leader", "n1 seems to be the leader", "whether this node hangs"),
+        ("permission-revoked", "user get app .*role grant-permission", "USER is|A login fails"),
+    ],
+)
+def test_the_answer_fits_the_outage(folder: str, right: str, wrong: str) -> None:
+    assert re.search(right, answer(folder), re.DOTALL)
+    assert not re.search(wrong, answer(folder))
+
+
+def test_the_end_of_an_unseen_message_says_that_only_raftlab_acts() -> None:
+    timeline = recorded(REPAIRS / "swapped-with-quiet-leader").timeline
+
+    assert words_of_event(timeline, timeline.postings("MessageDropped")[0], ()).startswith("raftlab stops following")
