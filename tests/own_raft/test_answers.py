@@ -125,6 +125,25 @@ def test_the_commit_of_an_old_entry_is_called_safe_only_if_all_nodes_have_it(pat
     assert ("This time the commit is safe" in said(path, f"{SECOND}; c log={log}; b commit=1")) == bool(log)
 
 
+COMMITTED_AGAIN = f"{STORED}; a commit=1; b term=2 role=candidate vote=b; c term=2 vote=b; b role=leader; b commit=1"
+
+
+def test_the_commit_of_an_old_entry_is_harmless_if_an_earlier_leader_has_committed_it(path):
+    assert "This time, the entry was already committed in term 1." in said(path, COMMITTED_AGAIN)
+    assert check(path).first.is_harmless
+
+
+def test_own_term_prefers_an_entry_that_no_node_has_committed_yet(path):
+    third = "b log=12; c log=12; c term=3 role=candidate vote=c; b term=3 role=follower vote=c; c role=leader"
+
+    assert "Leader c commits entry 2" in said(path, f"{COMMITTED_AGAIN}; {third}; c commit=2")
+
+
+def test_a_commit_stays_dangerous_if_a_follower_records_it_before_its_leader(path):
+    assert "This time" not in said(path, f"{SECOND}; a term=2 role=follower vote=none; a commit=1; b commit=1")
+    assert check(path).first.invariant == "Own Term"
+
+
 def test_a_saved_trace_marks_the_voter_in_both_bars(path):
     path.write_text(recording(DOUBLE_VOTE))
     run("import", path, "-o", f"{path}.trace")

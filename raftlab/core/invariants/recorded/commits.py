@@ -89,8 +89,17 @@ class Commits:
         index, size = entry.index, self._found.size
         if entry.term >= leader.term or size == 1:  # The only voter can safely commit any entry.
             return
-        is_harmless = sum(it.log.term_at(index) == entry.term for it in self._found.latest.values()) == size
-        if is_harmless:
+        is_everywhere = sum(it.log.term_at(index) == entry.term for it in self._found.latest.values()) == size
+        first = self._by_index.get(index)
+        first_term = first.state.term if first and first.entry.term == entry.term else leader.term
+        # An earlier line from the leader's own term doesn't count, because a follower can record this commit first.
+        was_committed = first_term < leader.term
+        if was_committed:
+            words = stored(
+                "{node} commits entry {index} before it commits an entry from its own term {term}. This time, the "
+                "entry was already committed in term {first_term}. But that can be just luck."
+            )
+        elif is_everywhere:
             words = stored(
                 "{node} commits entry {index} before it commits an entry from its own term {term}. This time the "
                 "commit is safe, because all nodes have the entry. But that can be just luck."
@@ -106,7 +115,8 @@ class Commits:
             )
         text = stored("Leader {node} commits entry {index}, but the entry is from an older term.")
         text = leader.fill_in(text, index=index)
-        proofs = stores(leader, entry), proof(leader, "commit", words, index=index)
+        proofs = stores(leader, entry), proof(leader, "commit", words, index=index, first_term=first_term)
+        is_harmless = was_committed or is_everywhere
         self._found.add("Own Term", text, *proofs, needs=(Assumption.VOTERS,), index=index, is_harmless=is_harmless)
 
     def _check_majority(self, state: State, entry: Entry) -> None:
