@@ -548,6 +548,7 @@ def test_the_page_explains_dashed_entries_and_gives_each_sentence_of_a_proof_its
     run("check", path, "--html", page)
 
     assert "entry is dashed" in page.read_text()
+    assert "colour shows the highest term" in page.read_text()
     assert "run.jsonl:9  b  term 1  follower\n" in page.read_text()
 
 

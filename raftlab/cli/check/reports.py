@@ -46,6 +46,9 @@ _DASHED: Final = tr(
     "its last commit index. A restart can reset the commit index."
 )
 _GREY_CROWN: Final = tr("A grey crown with a dotted ring marks an old leader: another node has won a higher term.")
+_STEP_BAR: Final = tr(
+    "The bar below the picture has one part for each step. A part's colour shows the highest term at this step."
+)
 
 
 def _test_words(runs: list[Run]) -> str:
@@ -264,7 +267,7 @@ def _write_page(task: tuple[Path, str, list[Run]]) -> None:
         stop = run.first.event + 1 if run.first else run.answer.events
         show = Show(tell(timeline, start=max(0, stop - _EVENTS_BEFORE), stop=stop))
         has_entries = any(it.log.last_index for it in timeline.state(stop - 1).nodes.values())
-        text += f"<p><small>{sentences(_DASHED if has_entries else '', RING, _GREY_CROWN)}</small></p>"
+        text += f"<p><small>{sentences(_DASHED if has_entries else '', RING, _GREY_CROWN, _STEP_BAR)}</small></p>"
         text = page(show, student, report=text, opens_at_end=bool(run.first))
     else:
         text = text_page(student, text)
