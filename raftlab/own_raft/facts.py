@@ -120,17 +120,17 @@ class Facts(Elections):
         """Return a row for each node, with the columns of `END_HEADING`. If all nodes agree, return no rows."""
         if len(set(commits.values())) < 2 and len({it.last_index for it in self.logs.values()}) < 2:
             return ()
-        was_higher, forgot = set[str](), set[str]()
+        higher, forgotten = dict[str, int](), dict[str, int]()  # commit indexes above the node's last one
         for event in self.events:
             if isinstance(event, COMMITS) and event.node and event.index > commits.get(event.node, 0):
-                was_higher.add(event.node)
-            elif type(event) is e.NodeRestarted and event.node in was_higher:
-                forgot.add(event.node)
+                higher[event.node] = max(event.index, higher.get(event.node, 0))
+            elif type(event) is e.NodeRestarted and event.node in higher:
+                forgotten[event.node] = higher[event.node]
         rows = []
         for node in sorted(self.logs):
             commit = str(commits.get(node, "?"))
-            if node in forgot:
-                commit = tr("{index} (after its restart)", index=commit)
+            if node in forgotten:
+                commit = tr("{index} (was {old} before a restart)", index=commit, old=forgotten[node])
             rows.append((self._label(node), commit, str(self.logs[node].last_index)))
         return tuple(rows)
 

@@ -1487,7 +1487,7 @@ def test_a_trace_has_the_timer_hint_too(path):
         ("b down=true; c term=1 ms=500", "a 1 1 b (down) 1 1 c 0 0"),
         ("b down=true", "a 1 1 b (down, perhaps after the test) 1 1 c 0 0"),
         ("b down=true; a down=true ms=500", "a (down, perhaps after the test) 1 1 b (down) 1 1 c 0 0"),
-        ("b boot=5 commit=0", "a 1 1 b 0 (after its restart) 1 c 0 0"),
+        ("b boot=5 commit=0", "a 1 1 b 0 (was 1 before a restart) 1 c 0 0"),
         ("b boot=5 commit=0; b commit=1; c boot=5", "a 1 1 b 1 1 c 0 0"),
         ("c term=1 log=1 commit=1", ""),
         ("c term=1 log=1 commit=1; a log=11", "a 1 2 b 1 1 c 1 1"),
