@@ -208,8 +208,9 @@ def refused_votes(run: Elections) -> Paragraph | None:
         is_up_to_date = UNKNOWN not in (*own, *other) and own <= other
         if len(new_terms) >= _MANY_REFUSALS and is_up_to_date and (node, candidate) not in given:
             fact = tr(
-                "In {count} terms, {candidate} is the only candidate, but doesn't win. {node} moves to these terms, so "
-                "it probably gets each RequestVote. But {node} doesn't vote (for example at {place})."
+                "RequestVote probably has a bug. In {count} elections, {node} doesn't vote for {candidate}, although "
+                "the log of {candidate} is new enough. {node} moves to the term of each election, so it probably gets "
+                "the request (for example at {place})."
             ).format(count=len(new_terms), node=node, candidate=candidate, place=run.place(new_terms[-1]))
             advice = _about_logs(candidate, node, logs)
             return Paragraph(sentences(fact, advice.text), advice.items, refusal=new_terms[-1])
@@ -228,11 +229,7 @@ def _about_logs(candidate: str, voter: str, logs: Mapping[str, Log]) -> Paragrap
         "Check how your code compares the logs in RequestVote. First compare the terms of the last entries. "
         "Only if they are equal, compare the lengths."
     )
-    text = sentences(
-        _last_entry(candidate, other),
-        _last_entry(voter, own),
-        tr("So the log of {candidate} is new enough for this vote.", candidate=candidate),
-    )
+    text = sentences(_last_entry(candidate, other), _last_entry(voter, own))
     is_equal = (own.last_term, own.last_index) == (other.last_term, other.last_index)
     return Paragraph(text, (equal, advice, request) if is_equal else (advice, request))
 

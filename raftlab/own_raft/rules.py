@@ -205,7 +205,7 @@ TEXTS_BY_RULE: Final = {
     ),
     "Current Leader": RuleTexts(
         "5.1",
-        tr("A follower accepts entries only from the leader of its current term."),
+        tr("A node accepts entries only from the leader of its current term."),
         _LOSS,
         _APPEND_ENTRIES,
         _OLD_LEADER,

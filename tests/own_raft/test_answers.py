@@ -340,11 +340,12 @@ def test_a_step_has_the_role_of_its_line(path):
     [
         (
             f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; c term=3; a term=3 role=follower",
-            "because a has not yet started an election in term 3",
+            "At this moment, a has not yet started an election in term 3",
         ),
         (
             f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; b term=2",
-            "b moves to term 2 as a follower, but its vote is still for a, as in term 1.",
+            "b probably doesn't reset its vote in term 2. b moves to term 2 as a follower, but its vote is still for a,"
+            " as in term 1.",
         ),
         ("a term=1 role=candidate vote=a; b term=1 role=candidate vote=b", "no node that becomes the leader"),
         (f"{STORED}; a commit=1; a role=follower commit=0", "raftlab has missed the restart"),
@@ -1764,7 +1765,7 @@ def test_a_node_that_never_votes_for_a_good_candidate_points_to_the_log_comparis
     elections = ";".join(map(term.format, range(2, 2 + terms)))
     text = said(path, f"{ELECTED}; c term=1 vote=a; a log=11; {logs}; {elections}{later}")
 
-    assert ("b is the only candidate" in text and "doesn't vote (for example" in text) == has_advice
+    assert ("c doesn't vote for b" in text and "gets the request (for example" in text) == has_advice
     assert ("Check that an equal log gets the vote" in text) == has_advice
     assert ("The last entry of c has term 1 and index 1." in text) == has_advice
 
@@ -1773,7 +1774,7 @@ def test_refused_votes_are_named_if_no_node_ever_wins(path):
     term = "{1} term={0} role=candidate vote={1} ms=200; {2} term={0} role=follower vote=none"
     text = said(path, ";".join(term.format(it, *("ab" if it % 2 else "ba")) for it in range(1, 11)))
 
-    assert "becomes the leader. In 5 terms, a is the only candidate, but doesn't win. b moves" in text
+    assert "becomes the leader. RequestVote probably has a bug. In 5 elections, b doesn't vote for a," in text
     assert "). Both logs are empty. - Check that an equal log gets the vote" in text
     assert "check the other conditions for a vote in RequestVote." in text
     assert "First compare the terms" not in text
@@ -1805,8 +1806,8 @@ def test_a_longer_log_with_an_older_term_is_no_reason_to_refuse_a_vote(path):
     term = "c term={0} role=candidate vote=c ms=200; a term={0} role=follower vote=none"
     text = said(path, f"{SECOND}; a log=111; b log=12; c log=12; " + ";".join(map(term.format, range(3, 15))))
 
-    assert "In 12 terms, c is the only candidate" in text
-    assert "it probably gets each RequestVote. But a doesn't vote" in text
+    assert "In 12 elections, a doesn't vote for c, although the log of c is new enough." in text
+    assert "a moves to the term of each election, so it probably gets the request" in text
     assert f"(for example at run.jsonl:{len(path.read_text().splitlines())})" in text
     assert "The last entry of c has term 2 and index 2. The last entry of a has term 1 and index 3." in text
     assert "An equal log" not in text

@@ -40,7 +40,7 @@ def can_show_elections(recording: Recording) -> bool:
 
 
 def _bug(kind: str, recording: Recording, trace: Imported, state: State, *texts: str, **values: object) -> PossibleBug:
-    """Return a bug in this state. `texts` are the fact and then the advice, and `State.fill_in` completes them."""
+    """Return a bug in this state. `texts` are the headline and then the rest. `State.fill_in` completes them."""
     fact, *advice = (state.fill_in(it, **values) for it in texts)
     file, line = state.file, state.line  # If this line has no event, take one from an earlier line.
     lines = {at: it.line for at, it in enumerate(trace.origins) if it and it.file == file and it.line <= line}
@@ -85,11 +85,11 @@ def _kept_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
         text = stored(
             "{node} moves to term {term} as a follower, but its vote is still for itself, as in term {old_term}."
         )
-    why = stored("This is probably the old vote, because {vote} has not yet started an election in term {term}.")
+    cause = stored("{node} probably doesn't reset its vote in term {term}.")
+    why = stored("At this moment, {vote} has not yet started an election in term {term}.")
     advice = stored("Check that a node resets its vote when it sees a higher term.")
-    return _bug(
-        "kept-vote", recording, trace, state, text, why, advice, *_about_zero(recording), old_term=state.previous.term
-    )
+    texts = cause, text, why, advice, *_about_zero(recording)
+    return _bug("kept-vote", recording, trace, state, *texts, old_term=state.previous.term)
 
 
 def _late_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
