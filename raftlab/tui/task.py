@@ -2,22 +2,18 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from raftlab.core.errors import LessonError
 from raftlab.language import tr
 from raftlab.scene.cells import BOLD
 from raftlab.tui.cells import REVERSE
 from raftlab.tui.pane import Line, Piece
 from raftlab.tui.prose import prose
-from raftlab.tutor.course import lesson_after
 from raftlab.tutor.library import course_option
 from raftlab.view.markdown import without_buttons
 
 if TYPE_CHECKING:
     from raftlab.session.lesson.controls import LessonControls
-    from raftlab.session.lesson.play import LessonPlay
 
 
 def step_parts(controls: LessonControls, *, is_tight: bool = False) -> list[list[Line]]:
@@ -46,24 +42,21 @@ def _reply(controls: LessonControls, is_tight: bool) -> list[Line]:
     if controls.demos:
         lines += [(), *prose(tr("For a demo **on a real etcd**, press `d` before you go on."))]
     if controls.is_over:
-        lines += [(), *prose(_last_words(controls.play))]
+        lines += [(), *prose(_last_words(controls))]
     if controls.remark:
         lines += [(), *prose(without_buttons(controls.remark), "gold_text")]
     return lines
 
 
-def _last_words(play: LessonPlay) -> str:
+def _last_words(controls: LessonControls) -> str:
     """Return the text at the end of a lesson. It names the next lesson, if there is one."""
-    if play.lesson.exam:
-        command = f"raftlab progress reset {course_option()}{play.lesson.name}"  # not translated
+    lesson = controls.play.lesson
+    if lesson.exam:
+        command = f"raftlab progress reset {course_option()}{lesson.name}"  # not translated
         return tr("**The exam is done.** To repeat it, run `{command}`.", command=command)
-    with suppress(LessonError):  # If the next lesson is broken, the learner sees the error on opening it.
-        if following := lesson_after(play.lesson.name):
-            return tr(
-                "**This lesson is done.** `enter` opens lesson {number}: {title}",
-                number=following.number,
-                title=following.title,
-            )
+    if following := controls.following:
+        text = tr("**This lesson is done.** `enter` opens lesson {number}: {title}")
+        return text.format(number=following.number, title=following.title)
     return tr("**This lesson is done.**")
 
 

@@ -886,12 +886,12 @@ def test_a_low_picture_has_room_for_all_nodes(name: str, monkeypatch: pytest.Mon
                 assert all(row.name in picture for row in scene.after.rows)
 
 
-def test_a_stop_before_a_failure_says_that_waiting_will_fail() -> None:
+def test_a_try_waits_for_the_learner_before_it_fails() -> None:
     controls = LessonControls(course_step("partition-recovery", "survive").play, lambda: None)
 
     controls.give(Restart("n5"))
     controls.show.finish()
-    assert "If you press `space` instead, this try fails" in controls.remark
+    assert controls.remark == "It is still your turn. Time goes on only when you act or press `space`."
 
     controls.show.play_on()
     controls.show.finish()
@@ -910,13 +910,24 @@ def test_a_second_request_fails_the_task_of_the_shorter_log_before_the_election(
     assert show.play.verdict.name == "not-shorter"
 
 
+def test_the_only_test_of_the_shorter_log_runs_to_its_verdict() -> None:
+    show = course_step("vote-rule", "shorter-wins")
+
+    for command in (Crash("n2"), Heal()):
+        show.do(command)
+        show.finish()
+
+    assert show.play.verdict is not None
+    assert show.play.verdict.name == "longer-won"
+
+
 def test_without_a_majority_a_task_waits_before_the_next_election() -> None:
     show = LessonShow(LessonPlay(*open_lesson("vote-rule"), Progress(), "shorter-wins"))
 
     show.do(Crash("n2"))
     show.finish()
 
-    assert (show.stops_early, show.will_fail) == (True, False)
+    assert show.stops_early
     assert show.play.session.state().nodes["n3"].current_term == 2
 
 

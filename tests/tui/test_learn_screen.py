@@ -254,6 +254,33 @@ async def test_after_the_last_step_the_lesson_ends_visibly() -> None:
         assert "enter leave the lesson" in words_in(app, "#keys")
 
 
+def in_course(name: str, at: str) -> LearnScreen:
+    return LearnScreen(LessonPlay(*open_lesson(name), Progress(), at))
+
+
+async def test_the_last_step_says_that_enter_opens_the_next_lesson() -> None:
+    async with showing(lambda: in_course("partial-partitions", "summary")) as (app, _pilot):
+        assert "enter next lesson" in words_in(app, "#keys")
+
+
+async def test_a_dialog_beside_the_text_leaves_the_last_line_free() -> None:
+    async with showing(lambda: in_course("joint-consensus", "empty-node")) as (app, pilot):
+        await pilot.press("m")
+        await pilot.pause()
+
+        assert app.screen.query_one(".box").region.bottom == app.size.height - 1
+
+
+async def test_the_menu_does_not_suggest_an_entry_that_the_leader_wrote_by_itself() -> None:
+    async with showing(lambda: in_course("uses", "take-the-lock")) as (app, pilot):
+        await pilot.press("space")
+        await told(app, pilot)
+        await pilot.press("p")
+        await pilot.pause()
+
+        assert "▸ 1 lock=bob" in words_on(app)
+
+
 async def test_leaving_keeps_progress() -> None:
     progress = Progress()
     async with showing(lambda: learning("quorum", progress)) as (_app, pilot):

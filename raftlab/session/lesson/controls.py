@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
+from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
 
 from raftlab.core.commands import Propose
-from raftlab.core.errors import CommandError
+from raftlab.core.errors import CommandError, LessonError
 from raftlab.core.events import ClientAnswered, CommandGiven, ConfigRefused
 from raftlab.core.model import LEADER, UP
 from raftlab.language import sentences, tr, tr_as
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.lesson.show import LessonShow
 from raftlab.session.menus import NOT_STORED, refuse_unknown
+from raftlab.tutor.course import Entry, lesson_after
 from raftlab.tutor.exam import where_to_learn
 from raftlab.tutor.lesson import Give
 from raftlab.tutor.library import open_lesson
@@ -132,6 +134,13 @@ class LessonControls:
         """Return whether the learner has seen the end of the lesson."""
         return self.play.done and self.play.index + 1 == self.play.steps and not self.show.is_playing
 
+    @cached_property
+    def following(self) -> Entry | None:
+        """Return the next lesson, or None. If that lesson is broken, the learner sees the error on opening it."""
+        with suppress(LessonError):
+            return lesson_after(self.play.lesson.name)
+        return None
+
     @property
     def demos(self) -> tuple[str, ...]:
         """Return the names of the step's demonstrations on a real etcd. Before the step is solved, return ()."""
@@ -146,7 +155,9 @@ class LessonControls:
         if play.step.is_task and play.verdict is None:
             return None
         if play.passed and not self.has_failed:
-            return tr("next step") if play.index + 1 < play.steps else tr("leave the lesson")
+            if play.index + 1 < play.steps:
+                return tr("next step")
+            return tr("next lesson") if self.following else tr("leave the lesson")
         if play.step.plays_by_itself:
             return tr_as("a story", "watch")
         return tr("retry") if play.step.is_task else tr("check my answer")
@@ -180,11 +191,6 @@ class LessonControls:
             return tr("The animation is paused.")
         if not self.show.learners_turn:
             return ""
-        if self.show.stops_early and self.show.will_fail:
-            return tr(
-                "It is still your turn, and the simulation waits for your next action. If you press `space` instead, "
-                "this try fails, and you see why."
-            )
         if self.show.stops_early:
             return tr("It is still your turn. Time goes on only when you act or press `space`.")
         return self.wanted_test or tr("It is your turn. The simulation waits until you act or press `space`.")

@@ -52,14 +52,12 @@ class Outlook(NamedTuple):
 
     The animation must wait for the learner before `stop_us`, unless this is None. `is_solved` means that the goal
     will be reached. If the learner can't prevent a failure any more, nobody looks at the goal, and this is false.
-    `will_fail` means that the animation waits because the try is about to fail.
     `verdict_us` is the time of the verdict, or None if there is none in sight.
     """
 
     shows: list[Show]
     is_solved: bool = False
     stop_us: int | None = None
-    will_fail: bool = False
     verdict_us: int | None = None
 
 
@@ -94,7 +92,7 @@ def _with_stop(play: LessonPlay, shows: list[Show], result: Outcome, last_comman
     if result.is_solved:
         return Outlook(shows, is_solved=True)
     if result.is_decided and not picks_candidate:
-        return Outlook(shows, stop_us=result.at_us, will_fail=True)
+        return Outlook(shows, stop_us=result.at_us)
     stops_us = (result.at_us, _first_unwanted_election(play, shows, picks_candidate=picks_candidate))
     return Outlook(shows, stop_us=min((it for it in stops_us if it is not None), default=None))
 

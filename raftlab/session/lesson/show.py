@@ -77,7 +77,6 @@ class LessonShow:
         self.board: BoardShow | None = None
         self.missed: list[str] = []
         self.paused = False
-        self.will_fail = False  # If the animation `stops_early`: the try fails, unless the learner acts.
         self.shows_both = True  # The screen has room for the pictures of two clusters.
         self._playlist = Playlist()
         self._has_explained_ring = False
@@ -352,7 +351,6 @@ class LessonShow:
             self.watch()  # The learner can't act again, so the clusters need not wait for the picture.
             return
         outlook = look_ahead(self.play, self._first_positions(), last_command)
-        self.will_fail = outlook.will_fail
         if outlook.is_solved and "disks" in self._tables.kinds:
             # A task with this table is about unsaved entries. Its last picture must show the exact moment of the goal.
             # An animation of the future can stop only after a whole beat, when the disks have saved these entries.
