@@ -145,7 +145,6 @@ def test_only_these_sentences_of_the_lessons_are_left_out() -> None:
         'On a small screen, "term 1" becomes `t1`.',
         'On a small screen, "term 1" can become `t1` or `1`.',
         'Press "Start" (`r`), use "Edit" (`e`) or "Line on/off" (`#`), and repeat.',
-        "On a small screen, the box of entry 2 says `joint`.",
         'On a small screen, its label is `(n4)`: the brackets mean "no vote".',
     }
 
