@@ -204,7 +204,7 @@ def _quiet_majority(known: Evidence) -> str:
     # A write succeeds only with a leader. A `get` can be a local read.
     writes = (it for it in known.history.all("slow-requests") if it.logged.operation not in ("", "get"))
     heard_us = max([last_us, *(it.at_us for it in (*refusals, *writes) if it and not it.logged.no_result)])
-    # If the files show why requests can fail, this doubt would only point to the wrong node.
+    # If the files show another cause, a warning about the silent leader would blame the wrong node.
     has_cause = known.has_alarm() or known.lacks_old_data() or any(it.kind == "swapped" for it in known.outcomes)
     is_quiet = heard_us + _LONG_SILENCE < known.history.end_us and not has_cause
     return fill(text, {"leader": known.ending.leader, "time": known.time(last_us)}) if is_quiet else ""

@@ -122,7 +122,7 @@ class Answer(Struct, frozen=True):
 
 
 def abort_can_explain(broken: Iterable[Finding | InvariantBroken]) -> bool:
-    """Return whether the only broken rule is about a change that a test's abort can have left unsaved."""
+    """Return whether the only broken rule is an unsaved change. Perhaps the test stopped before the save."""
     return [it.may_be_unfinished for it in broken] == [True]
 
 

@@ -51,7 +51,7 @@ def test_the_answer_fits_the_outage(folder: str, right: str, wrong: str) -> None
     assert not re.search(wrong, answer(folder))
 
 
-def test_the_end_of_an_unseen_message_says_that_only_raftlab_acts() -> None:
+def test_the_end_of_an_unseen_message_says_that_raftlab_does_not_know_the_result() -> None:
     timeline = recorded(REPAIRS / "swapped-with-quiet-leader").timeline
 
-    assert words_of_event(timeline, timeline.postings("MessageDropped")[0], ()).startswith("raftlab stops following")
+    assert words_of_event(timeline, timeline.postings("MessageDropped")[0], ()).startswith("raftlab can't tell")

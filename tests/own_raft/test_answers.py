@@ -129,7 +129,7 @@ COMMITTED_AGAIN = f"{STORED}; a commit=1; b term=2 role=candidate vote=b; c term
 
 
 def test_the_commit_of_an_old_entry_is_harmless_if_an_earlier_leader_has_committed_it(path):
-    assert "This time, the entry was already committed in term 1." in said(path, COMMITTED_AGAIN)
+    assert "is safe, because the entry was already committed in term 1." in said(path, COMMITTED_AGAIN)
     assert check(path).first.is_harmless
 
 
@@ -340,7 +340,7 @@ def test_a_step_has_the_role_of_its_line(path):
     [
         (
             f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; c term=3; a term=3 role=follower",
-            "At this moment, a has not yet started an election in term 3",
+            "probably old, because a has not yet started an election in term 3",
         ),
         (
             f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; b term=2",

@@ -199,7 +199,7 @@ def _has_left_the_address(case: Case) -> bool:
 
 
 def _settings_if_it_listens_elsewhere(case: Case) -> list[Sign]:
-    """Return the node's values of `--listen-peer-urls` until the failed connection, if the last one can't accept it."""
+    """Return the node's earlier values of `--listen-peer-urls`, or [] if it listens at the address that fails."""
     tried = case.logged.tried_address
     settings = case.history.settings("listen-peer-urls", case.node, case.marks["first"].at_us)
     if not (tried and settings) or any(it in settings[-1].logged.value for it in ("0.0.0.0", "::", tried)):

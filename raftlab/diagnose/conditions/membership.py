@@ -100,7 +100,7 @@ def _out_of_reach(case: Case) -> list[str]:
 
 
 def add_searches_after_restarts(case: Case) -> None:
-    """If only the new voter is silent, let the case go on after the node's restarts. A restart doesn't repair this."""
+    """If only the new voter is silent, extend the case over the node's restarts. They don't bring a majority."""
     history, (new,) = case.history, case.membership.new_voter
     if case.membership.also_silent or any(it.restored for it in history.all("started", case.node, case.end_us)):
         return  # After a restore, a separate finding says that the new cluster lacks this voter.

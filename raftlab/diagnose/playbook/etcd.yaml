@@ -695,7 +695,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - {text: "Check the password and the roles of the user `{user}`. The client must use the current password.", command: "etcdctl user get {user} --detail"}
     - {text: "Check the roles of the user `{denied_user}`. etcd refused a request of this user.", command: "etcdctl user get {denied_user} --detail"}
     - {text: "{?!no_login}{?!user}{?!denied_user}Check the client's user name, password and roles.", command: etcdctl user get USER --detail}
-    - text: "{?no_permission}If the user should have the missing permission, give it to one of the user's roles."
+    - text: "{?no_permission}If this user needs the permission, add it to one of the user's roles."
       command: etcdctl role grant-permission ROLE --prefix readwrite PREFIX
       risk: "Risk: each user with this role can then read and change all keys that begin with PREFIX."
       reason: ROLE is the name of the role. PREFIX is the start of the keys that it needs. If the role needs only one key, leave out `--prefix`. If it only reads, use `read` instead of `readwrite`.

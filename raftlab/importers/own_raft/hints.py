@@ -86,7 +86,7 @@ def _kept_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
             "{node} moves to term {term} as a follower, but its vote is still for itself, as in term {old_term}."
         )
     cause = stored("{node} probably doesn't reset its vote in term {term}.")
-    why = stored("At this moment, {vote} has not yet started an election in term {term}.")
+    why = stored("The vote is probably old, because {vote} has not yet started an election in term {term}.")
     advice = stored("Check that a node resets its vote when it sees a higher term.")
     texts = cause, text, why, advice, *_about_zero(recording)
     return _bug("kept-vote", recording, trace, state, *texts, old_term=state.previous.term)

@@ -130,7 +130,7 @@ def words_of_event(timeline: Timeline, position: int, corrections: Corrections) 
         sent = timeline.event(event.cause)
         message, span = message_name(getattr(sent, "message", None)), format_span(event.at_us - sent.at_us)
         text = tr(
-            "raftlab stops following a message here. {span} ago, {sender} sent {message}. "
+            "raftlab can't tell what happened to a message. {span} ago, {sender} sent {message}. "
             "No log line shows whether {node} got it. Log files leave out many messages."
         )
         return text.format(node=event.node, message=message, sender=event.sender, span=span)

@@ -96,8 +96,9 @@ class Commits:
         was_committed = first_term < leader.term
         if was_committed:
             words = stored(
-                "{node} commits entry {index} before it commits an entry from its own term {term}. This time, the "
-                "entry was already committed in term {first_term}. But that can be just luck."
+                "{node} commits entry {index} before it commits an entry from its own term {term}. This time the "
+                "commit is safe, because the entry was already committed in term {first_term}. "
+                "But that can be just luck."
             )
         elif is_everywhere:
             words = stored(

@@ -36,7 +36,7 @@ _WITH_CLUSTER: Final = (
 _FLAG: Final = re.compile(r"'--?([\w-]+)(=|', '(?!-))?([^']*)")
 """Finds each flag, separator and value in a printed list, such as `['--name=n1', '--data-dir', 'd', '--debug']`."""
 _USER: Final = re.compile(r'header:<ID:\d+ username:"([\w.@-]+)"')
-"""Finds the user of a request. A name with other characters could look like the words of another error."""
+"""Finds the user of a request. The name must be simple: a name with spaces could match another error's pattern."""
 _LARGE_READ: Final = re.compile(r'key:"([^"]+)".*range_response_count:\d+ size:(\d{7,})')
 """Finds the key of a read request and the size of its answer, if the answer has at least 1 MB."""
 
