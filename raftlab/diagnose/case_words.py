@@ -87,8 +87,8 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
     values["first_expiry"] = min(cases[-1].logged.expiry for cases in groups)
     examples = {it.marks["costly"].position for it in groups[0] if it.has("costly")} - {it.event for it in steps}
     example = [it for it in first.steps if it.event in examples]  # The advice can depend on this step.
-    is_search = groups[0][-1].first.name in ("search", "refused-lease")  # Each node has its own time without a leader.
-    effect = sentences(*(it.effect for it in found)) if is_search else _joined_effect(known, groups, steps)
+    has_own_times = groups[0][-1].first.name in ("search", "refused-lease")  # Each node loses the leader alone.
+    effect = sentences(*(it.effect for it in found)) if has_own_times else _joined_effect(known, groups, steps)
     return replace(
         first, headline=_headline(kinds()[first.kind].together, values), effect=effect,
         nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),

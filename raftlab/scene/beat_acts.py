@@ -73,7 +73,7 @@ class BeatActs:
         self.details: list[Detail] = []
         self.hides_terms = False
         self._repeat = repeat_in(story.timeline) if self._order else None
-        self._start = story.start  # Only a what-if starts after position 0.
+        self._start, self._is_what_if = story.start, story.start > 0
         self.flights_before: Sequence[Flight] = ()  # The picture before a teacher's action had these messages.
         self._acts: dict[int, Act] = {}
         self._slow: dict[int, tuple[Act, list[Flight]]] = {}
@@ -155,12 +155,12 @@ class BeatActs:
                 act = with_voter_roles(act, beat, self._timeline)
                 if any(it.stays and not it.is_slow for it in act.flights):  # A slow message waits beside the labels.
                     act = without_covered_groups(act)
-            elif beat.wording.is_written or (self._start and not any(it.stays for it in act.flights)):
+            elif beat.wording.is_written or (self._is_what_if and not any(it.stays for it in act.flights)):
                 # A what-if gets no labels while a message stays, because its arrow would cross them.
                 act = with_removed_nodes(act, beat, self._timeline)
             if self._repeat:
                 act = with_request_numbers(act, beat, self._timeline)
-                act = with_repeat(act, self._repeat, self._timeline, is_what_if=self._start > 0)
+                act = with_repeat(act, self._repeat, self._timeline, is_what_if=self._is_what_if)
         if beat.look.frames and not self._lecture:  # A highlighted column would cover the frames.
             act = act.changed(lambda it: replace(it.with_frames(beat.look.frames), lit=0))
         for detail in self.details:
@@ -224,7 +224,7 @@ class BeatActs:
             flights = self.act(at).flights if at >= 0 else self.flights_before
             slow = (it for it in flights if it.is_slow and (it.source, it.target) in ways)
             found += [it for it in slow if all(it.name != other.name for other in (*act.flights, *found))]
-        if self._start and not self._is_lesson and self._beats[number].is_about("fault"):
+        if self._is_what_if and not self._is_lesson and self._beats[number].is_about("fault"):
             # A sender has stopped. Its entries still arrive, even if no picture has shown them as slow.
             found += [it for it in entries_on_their_way(act.end, cluster) if all(it.name != one.name for one in found)]
         return found

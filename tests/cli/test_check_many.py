@@ -607,7 +607,6 @@ def test_a_very_deep_folder_is_no_crash(command: str) -> None:
         subprocess.run(["rm", "-r", "class/eve"], check=True)
 
 
-@pytest.mark.soak
 def test_a_closed_terminal_keeps_the_results_of_the_finished_runs() -> None:
     Path("test.sh").write_text("if [ -e ran ]; then sleep 2; kill -HUP $RAFTLAB_PID; sleep 45; fi; touch ran")
     command = f"RAFTLAB_PID=$$ exec {sys.executable} -m raftlab check -j1 -n2 -o out --gradescope g.json -- sh test.sh"

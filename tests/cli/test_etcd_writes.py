@@ -300,8 +300,7 @@ def test_an_unreadable_file_hides_no_later_file(tmp_path: Path) -> None:
     assert _commands(wal, tmp_path)[:2] == [DAMAGE, "# etcdctl put -- later v"]
 
 
-@pytest.mark.soak
-def test_no_flipped_bit_changes_the_commands_without_a_note(tmp_path: Path) -> None:
+def test_no_flipped_bit_changes_the_commands_without_a_note(tmp_path: Path, full: bool) -> None:
     wal = Writer()
     for index, term, key, commit in ((1, 1, b"a", 1), (2, 1, b"replaced", 1), (2, 2, b"b", 1), (3, 2, b"c", 3)):
         wal.put(index, term, key)
@@ -309,7 +308,7 @@ def test_no_flipped_bit_changes_the_commands_without_a_note(tmp_path: Path) -> N
     [path] = wal.write(tmp_path, zeros=0)
     whole = path.read_bytes()
 
-    for bit in range(8 * len(whole)):
+    for bit in range(0, 8 * len(whole), 1 if full else 7):
         path.write_bytes((int.from_bytes(whole) ^ 1 << bit).to_bytes(len(whole)))
         read = Wal([path])
         writes, gaps = merged_writes([read])

@@ -9,8 +9,6 @@ import subprocess
 import sys
 from pathlib import Path
 
-import pytest
-
 from raftlab.diagnose import as_text
 from raftlab.diagnose.ending.sentences import LAST_LEADER, SAME_TERM, SENTENCES
 from raftlab.diagnose.playbook import kinds
@@ -29,10 +27,9 @@ def facts_and_words(folder: Path) -> tuple[str, str]:
     return repr((found.healthy, found.missing, facts)), as_text(found, 500)
 
 
-@pytest.mark.soak
-def test_each_outage_gets_the_same_findings_in_chinese(tmp_path: Path) -> None:
+def test_each_outage_gets_the_same_findings_in_chinese(tmp_path: Path, full: bool) -> None:
     for number, outage in enumerate(inputs_of("short-outages")):
-        if not outage.startswith("#"):
+        if not outage.startswith("#") and (full or number % 4 == 0):
             write_logs(outage, tmp_path / str(number))
     folders = sorted(tmp_path.iterdir())
 

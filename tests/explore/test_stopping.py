@@ -115,7 +115,6 @@ def test_a_paused_worker_does_not_delay_the_result(tmp_path: Path) -> None:
     assert stopped(f"{action}; os.killpg(0, SIGINT)", tmp_path)[0] == 0
 
 
-@pytest.mark.soak
 def test_a_search_is_saved_after_its_terminal_is_gone(tmp_path: Path) -> None:
     action = "ours, theirs = os.openpty(); os.dup2(theirs, 1); os.dup2(theirs, 2); os.close(ours); os.killpg(0, SIGHUP)"
 

@@ -46,7 +46,6 @@ def run(client_url: str, tmp_path: Path) -> Shell:
     return in_shell
 
 
-@pytest.mark.sample
 def test_the_advice_adds_only_missing_keys(run: Shell, tmp_path: Path) -> None:
     def keys() -> dict[bytes, bytes]:
         found = json.loads(run("etcdctl --endpoints=CLIENT_URL get '' --prefix -w json"))["kvs"]

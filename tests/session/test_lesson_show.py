@@ -910,7 +910,7 @@ def test_a_second_request_fails_the_task_of_the_shorter_log_before_the_election(
     assert show.play.verdict.name == "not-shorter"
 
 
-def test_the_only_test_of_the_shorter_log_runs_to_its_verdict() -> None:
+def test_the_election_with_the_shorter_log_runs_to_its_verdict() -> None:
     show = course_step("vote-rule", "shorter-wins")
 
     for command in (Crash("n2"), Heal()):

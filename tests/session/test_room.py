@@ -884,7 +884,7 @@ WITH_THE_RULE = {
 
 
 @pytest.mark.parametrize("variant", content().rules)
-@pytest.mark.soak
+@pytest.mark.sample
 def test_the_same_run_with_the_rule_on_differs_and_breaks_no_guarantee(variant: str) -> None:
     room = at_the_end(variant, "1")
     bad = story_of(room)
@@ -902,7 +902,7 @@ def test_the_same_run_with_the_rule_on_differs_and_breaks_no_guarantee(variant: 
     assert content().rules[variant].with_rule in room.panel().news
 
 
-@pytest.mark.soak
+@pytest.mark.sample
 @pytest.mark.parametrize("secret", suspects())
 def test_after_a_win_the_experiment_goes_well_with_the_rule_on(secret: str) -> None:
     room = after_experiment(secret, str([it.finds for it in content().experiments].index(secret) + 1))

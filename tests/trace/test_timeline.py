@@ -260,7 +260,6 @@ def test_a_run_that_fails_leaves_the_old_trace_as_it_was(name: str, tmp_path: Pa
     assert (tmp_path / name).read_bytes() == old
 
 
-@pytest.mark.soak
 def test_a_packed_trace_that_would_fill_the_disk_is_refused(tmp_path: Path) -> None:
     path = tmp_path / "bomb.trace.gz"
     with gzip.open(path, "wb") as file:

@@ -1058,7 +1058,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       reason: etcd also connects to itself. For that connection, it uses this certificate as its client certificate.
     - text: "Check the certificate of the program at {address}. If it has expired, renew it."
       command: openssl x509 -noout -subject -dates -in CERT
-      reason: "If it is still valid, check the <others:clock|clocks> of {others}. Check the dates of the CA file, too. With kubeadm, `kubeadm certs check-expiration` shows all dates."
+      reason: "If the certificate is still valid, check the <others:clock|clocks> of {others}. Check the dates of the CA file, too. With kubeadm, `kubeadm certs check-expiration` shows all dates."
   no-shared-cipher:
     - text: "Compare `--cipher-suites` on {others}. Correct or remove this flag, and restart the changed nodes one by one."
       reason: The suites must also fit the certificates. For example, a suite with `ECDSA` in its name can't use an RSA key.
