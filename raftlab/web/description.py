@@ -87,13 +87,18 @@ def missing_labels(shown: Picture, drawn: Collection[str]) -> Iterator[str]:
             "{nodes} deleted the old entry {indices}.", "{nodes} deleted the old entries {indices}.", len(indices),
             nodes=listed(names), indices=entries,
         )  # fmt: skip
-    running = {it.name for it in shown.rows if it.status != "crashed"}
-    links = [f"{one}–{other}" for one, other in shown.on_map if {one, other} <= running]
-    if links and not any(it.startswith(label_keys.MAP) for it in drawn):
-        yield tr("{node}: {quotation}", node=tr("links that work"), quotation=", ".join(links))
+    if (links := working_links(shown)) and not any(it.startswith(label_keys.MAP) for it in drawn):
+        yield links
     for client in (it for it in shown.clients if label_keys.client_name(it.name) not in drawn):
         name = client.name if client.has_left else tr("{client} (at {node})", client=client.name, node=client.node)
         yield tr("{node}: {quotation}", node=name, quotation=client.words)
+
+
+def working_links(shown: Picture) -> str:
+    """Return the links of the picture's map in words, or "" if there are none."""
+    running = {it.name for it in shown.rows if it.status != "crashed"}
+    links = ", ".join(f"{one}–{other}" for one, other in shown.on_map if {one, other} <= running)
+    return links and tr("{node}: {quotation}", node=tr("links that work"), quotation=links)
 
 
 def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:

@@ -12,13 +12,14 @@ from msgspec.structs import replace
 from raftlab.core.widths import words_to_read
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.drawing.frames import Drawing, Frame
+from raftlab.scene.drawing.network import MAP_AREA, draw_map
 from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import Places, fitted, narrow, wide
 from raftlab.scene.scene import STAYS_AT, Scene
 from raftlab.scene.sheet import Sheet
 from raftlab.session.player import Player
-from raftlab.web.description import description, missing_labels
+from raftlab.web.description import description, missing_labels, working_links
 from raftlab.web.elements import Child, Element, marked, tag
 from raftlab.web.page import Browser
 
@@ -130,7 +131,7 @@ class Stage:
                 marks = {"aria_label": label, "data_tip": label, "aria_pressed": row.name in chosen and "true"}
                 buttons.append(tag("button.node", on_click=handler, id=f"node-{row.name}", style=style, **marks))
         shapes = drawing.nodes(calm(scene())).still if browser.is_phone else []
-        missing = [tag("p", it) for it in missing_labels(shown, {it.key for it in shapes})] if shapes else []
+        missing = [_label(it, painting) for it in missing_labels(shown, {it.key for it in shapes})] if shapes else []
         self.labels = bool(missing) and tag("div.labels", missing)
         links = _links(painting, shown, link) if link else None
         lines = tag("svg.links", links, viewBox=" ".join(map(str, area)), aria_hidden="true")
@@ -168,6 +169,14 @@ class Stage:
         below = 64 if has_label or not is_still or (is_narrow and drawing.painting(shown).has_pills) else 12
         below += 8 if shown.on_map else 0
         return drawing, (left, top, places.width - 2 * left, places.bottom + below - top)
+
+
+def _label(words: str, painting: Painting) -> Element:
+    """Return a label for the place below a phone's picture. If the rows show no links, the list of links is a map."""
+    if painting.picture.working and words == working_links(painting.picture):
+        frame = Frame(draw_map(painting), [])
+        return picture(lambda: frame, MAP_AREA, words)
+    return tag("p", words)
 
 
 def _narrow(columns: int) -> Places:

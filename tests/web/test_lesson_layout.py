@@ -18,14 +18,19 @@ def on_phone(name, step, *, is_solved=False):
     return {key: values for _, key, _, *values in learner.now["draw The cluster still"]}
 
 
-@pytest.mark.parametrize(("width", "has_map"), [(390, False), (1280, True)])
-def test_a_map_or_a_list_replaces_a_bundle_of_working_links(width, has_map):
+@pytest.mark.parametrize(("width", "is_in_picture"), [(390, False), (1280, True)])
+def test_a_map_replaces_a_bundle_of_working_links(width, is_in_picture):
     learner = at("partial-partitions", "check-quorum", width=width, height=844)
     keys = [key for _, key, *_ in learner.now["draw The cluster still"]]
 
     assert not [it for it in keys if it.startswith("link ")]
-    assert any(it.startswith("network ") for it in keys) == has_map
-    assert ("links that work: n1–n5, n2–n5, n3–n5, n4–n5" in learner.view.text) != has_map
+    assert any(it.startswith("network ") for it in keys) == is_in_picture
+    assert ("draw links that work: n1–n5, n2–n5, n3–n5, n4–n5 still" in learner.now) != is_in_picture
+
+
+@pytest.mark.parametrize("step", ["left-behind", "stuck", "exam-repair"])
+def test_a_phone_does_not_repeat_the_working_links_in_a_table(step):
+    assert "can hear" not in at("partial-partitions", step, width=390, height=844).view.text
 
 
 def test_the_map_stays_below_the_bar_of_a_commit():

@@ -18,6 +18,7 @@ if TYPE_CHECKING:
     from raftlab.scene.drawing.layout import Layout
 
 _WIDTH, _HEIGHT = 448, 270
+MAP_AREA: Final = (0, 0, _WIDTH, _HEIGHT)
 _TOPS: Final = (736, 210, 472)
 """A full map is at the lower left. If a bar or a client is there, it is at the upper left, or else in between."""
 _FLAT: Final = 196
@@ -36,13 +37,20 @@ def _place(layout: Layout) -> tuple[float, float] | None:
 
 
 def draw_network(layout: Layout) -> list[Shape]:
-    """Draw the nodes in a ring, with a line for each working link. Draw nothing if the left side has no room."""
-    picture, places, theme = layout.picture, layout.places, layout.theme
-    if not picture.on_map or places.is_narrow or places.bar_width < _WIDTH:
+    """Draw the map at the left of the rows. Draw nothing if the left side has no room."""
+    places = layout.places
+    if not layout.picture.on_map or places.is_narrow or places.bar_width < _WIDTH:
         return []
     if (place := _place(layout)) is None:
         return []
     top, height = place
+    # Each place has its own keys. So the map fades to the other place, and doesn't move across a bar.
+    return moved(draw_map(layout, height), places.margin, top, name=f"{label_keys.MAP}{top} ")
+
+
+def draw_map(layout: Layout, height: float = _HEIGHT) -> list[Shape]:
+    """Draw the nodes in a ring, with a line for each working link. The map's upper left corner is at (0, 0)."""
+    picture, theme = layout.picture, layout.theme
     ring = _ring(tuple(layout.rows), picture.on_map)
     turn = 0 if len(ring) % 2 else 0.5  # The ring is flat, so two nodes above each other would touch.
     angles = {name: tau * (number - turn) / len(ring) for number, name in enumerate(ring)}
@@ -65,8 +73,7 @@ def draw_network(layout: Layout) -> list[Shape]:
         fill, ink = (theme.ink, theme.ground) if is_lit else (theme.ground, theme.ink)
         found.append(Circle(row.name, 1, x, y, radius, fill, rim, 6))
         found.append(draw_label(f"{row.name} name", x, y + fitting / 3, name, fitting, ink))
-    # Each place has its own keys. So the map fades to the other place, and doesn't move across a bar.
-    return moved(found, places.margin, top, name=f"{label_keys.MAP}{top} ")
+    return found
 
 
 @lru_cache(maxsize=16)

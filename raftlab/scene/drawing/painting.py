@@ -126,7 +126,7 @@ def _links(layout: Layout) -> list[Shape]:
     broken = {f"broken {a} {b}": link_points(layout, a, b) for a, b in links}  # not translated
     working = picture.working
     if picture.working and picture.on_map and (layout.places.is_narrow or draw_network(layout)):
-        # The map has the same links. A phone lists them below the picture.
+        # The map has the same links. A phone shows it below the picture.
         working = ()
     return [
         *(it for key, points in broken.items() for it in _broken_link(layout, key, points)),
