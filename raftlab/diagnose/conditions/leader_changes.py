@@ -76,8 +76,11 @@ def add_lost_elections(case: Case) -> None:
     case.marks = {"first": sign}
     if search and case.mark("vote_request", search.marks.get("first_try")):
         case.start_us = search.at_us
-        if case.mark("lost_majority", search.marks.get("lost_majority")):
-            case.mark("elected", history.last("leads", sign.node, search.at_us - ELECTION_TIME, sign.at_us))
+        elections = history.all("election", case.node, search.at_us, min(search.end_us, sign.at_us))
+        case.election.tries = len({it.term for it in elections if it.real})
+        won = history.last("leads", sign.node, search.at_us - ELECTION_TIME, sign.at_us)
+        if case.mark("lost_majority", search.marks.get("lost_majority")) and won:
+            case.mark("already_leads" if won.position < case.marks["lost_majority"].position else "elected", won)
         case.mark("lease_refusal", history.first_about("refused-lease", case.node, search.at_us, sign.at_us - SLACK))
         has_led_for_a_while = leader and leader.at_us < sign.at_us - ELECTION_TIMEOUT
         has_healed = history.first("healed", ANY_NODE, search.at_us + 1, sign.at_us)
@@ -89,6 +92,8 @@ def add_lost_elections(case: Case) -> None:
         new = next((it for it in wins if (it.term or 0) >= sign.term), new)
     if new:
         case.marks["new_leader"], case.end_us = new, new.at_us
+        if new.term and sign.term and new.term > sign.term + 1:
+            case.election.more_elections = new.term - sign.term
         if len(history.files) >= case.majority:
             case.election.leaderless_us = new.at_us - sign.at_us
 

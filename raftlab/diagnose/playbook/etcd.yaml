@@ -1434,7 +1434,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       text: "{?!has_pre_vote}Turn on PreVote on all nodes. Each node needs a new flag in its settings, and then a restart."
       purpose: once
       command: --pre-vote=true
-      reason: This flag exists in etcd 3.4 and newer. With PreVote, a slow or cut-off node can't disturb a working leader.
+      reason: This flag exists in etcd 3.4 and newer. With PreVote, a node raises its term only if a majority would vote for it. So a slow or cut-off node can't disturb a working leader.
       risk: >-
         Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running.
         Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election.

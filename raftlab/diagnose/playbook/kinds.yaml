@@ -1457,11 +1457,20 @@ returning-node:
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role as the leader at {first.time}."]
   steps:
     first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
-    vote_request: ["{?vote_request.real}{node} raises its term and asks for votes.", "{node} asks for votes."]
+    vote_request:
+      - "From this time on, {node} starts at least {elections} elections. Each one raises its term."
+      - "{?vote_request.real}{node} raises its term and asks for votes."
+      - "{node} asks for votes."
     lease_refusal: "{lease_refusal} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
     slow_begins: "A request on {node} takes {request}, and ends at {slow.time}. Perhaps {node} can't hear the leader, or is too busy."
-    lost_majority: ["{node} steps down, because no majority answers. {elected} becomes the leader at {elected.time}.", *gives-up]
-    new_leader: *leads
+    lost_majority:
+      - "{node} steps down, because no majority answers. {already_leads} already leads term {already_leads.term}."
+      - "{node} steps down, because no majority answers. Later, at {elected.time}, {elected} becomes the leader."
+      - *gives-up
+    new_leader:
+      - "At least {more_elections} elections later, {new_leader} leads term {new_leader.term}."
+      - "{new_leader} leads term {new_leader.term}."
+      - "{new_leader} leads."
     nearby_restart: "{nearby_restart} restarts."
     failed: "{failed} can't reach {node}."
 cut:
