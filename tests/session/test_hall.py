@@ -102,7 +102,7 @@ def test_no_grey_link_runs_beside_the_requests_of_a_handover() -> None:
 
 
 def test_a_question_mark_does_not_touch_the_term_of_the_node_above() -> None:
-    found = shapes(slide("partial-partitions", "stuck", "Only n5 could win"))
+    found = shapes(slide("partial-partitions", "stuck", "n5 could win"))
     mark, term = found["n3 badge"], found["n2 dot"]
 
     assert dist((mark.x, mark.y), (term.x, term.y)) > mark.radius + term.radius
@@ -197,9 +197,7 @@ def test_each_link_to_one_node_has_its_own_end() -> None:
     assert all(lower - upper > 12 for upper, lower in pairwise(ends))
 
 
-@pytest.mark.parametrize(
-    "sentence", ["PreVote has a weakness", "What happens when", "n4 keeps asking", "Only n5 could"]
-)
+@pytest.mark.parametrize("sentence", ["PreVote has a weakness", "What happens when", "n4 keeps asking", "n5 could win"])
 def test_a_map_replaces_a_bundle_of_working_links(sentence: str) -> None:
     view = slide("partial-partitions", "stuck", sentence)
     found = shapes(view)
