@@ -309,6 +309,12 @@ def test_a_command_has_the_id_of_a_node_that_has_no_name(tmp_path: Path) -> None
             "^a forced b and c to move to term 3.*no leader for 2 s.*PreVote",
             "nodes that are down",
         ),
+        (
+            "healthy; 19 a gives-up 2; 20 b asks 3; 20.1 b leads 3; 20.1 c follows b 3; 22 a asks 3; 24 a asks 4; "
+            "26 a asks 5; 30 c leads 4; 30 b follows c 4; 40 a asks 6; 41 c sees-term a 6; 43 b leads 7",
+            "a steps down, because no majority answers",
+            "c becomes the leader",
+        ),
     ],
 )
 def test_the_answer_says_what_an_operator_needs(outage: str, true: str, false: str, tmp_path: Path) -> None:

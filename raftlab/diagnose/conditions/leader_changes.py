@@ -79,8 +79,10 @@ def add_lost_elections(case: Case) -> None:
         elections = history.all("election", case.node, search.at_us, min(search.end_us, sign.at_us))
         case.election.tries = len({it.term for it in elections if it.real})
         won = history.last("leads", sign.node, search.at_us - ELECTION_TIME, sign.at_us)
-        if case.mark("lost_majority", search.marks.get("lost_majority")) and won:
-            case.mark("already_leads" if won.position < case.marks["lost_majority"].position else "elected", won)
+        lost = search.marks.get("lost_majority")
+        case.mark("lost_majority", lost)
+        if lost and won and not history.first("leads", ANY_NODE, lost.at_us, won.at_us - 1):
+            case.mark("already_leads" if won.position < lost.position else "elected", won)
         case.mark("lease_refusal", history.first_about("refused-lease", case.node, search.at_us, sign.at_us - SLACK))
         has_led_for_a_while = leader and leader.at_us < sign.at_us - ELECTION_TIMEOUT
         has_healed = history.first("healed", ANY_NODE, search.at_us + 1, sign.at_us)
