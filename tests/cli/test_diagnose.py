@@ -45,7 +45,8 @@ def test_markdown() -> None:
     assert text.startswith(
         "# Leader n1 lost contact with the majority. Later, n1 returned and made the new leader step down.\n"
     )
-    assert "\n4. 19:50:42 n2 leads term 8. (`n2.log:187`)\n\n**1. Do this first:** Turn on PreVote" in text
+    assert "\n4. 19:50:42 At least 2 elections later, n2 leads term 8. (`n2.log:187`)\n\n**1. Do this first:**" in text
+    assert "**1. Do this first:** Turn on PreVote" in text
 
 
 @pytest.mark.parametrize("packed", ["", ".gz"])

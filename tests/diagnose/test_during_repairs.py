@@ -467,7 +467,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("accept-fails", "22:49:38  n1 logs this message: `http: Accept error: accept tcp 127.0.0.1:31520", "Perhaps"),
         ("power-loss-then-second-start", "All 3 nodes crashed or were killed", "n2 and n3 were down"),
         ("slow-followers", "The disks of n1 and n3 became slow", "from the leader to n2"),
-        ("link-drops-three-times", "23:08:38  n5 leads term 22", "leads term 16"),
+        ("link-drops-three-times", "23:08:38  At least 2 elections later, n5 leads term 22", "leads term 16"),
         ("link-drops-three-times", "At 23:08:32, n4 couldn't reach it", "n4 could not reach n3"),
         ("link-drops-three-times", "Then do this:\n  Find out why n4", "Then do this:\n  1. Turn on PreVote"),
         ("partition-then-new-leader-dies", "n5 became the leader. Then n5 went down", "Check that n5 is running"),
