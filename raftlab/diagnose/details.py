@@ -209,7 +209,7 @@ class Election(Struct):
     leader: str = ""  # This node leads while the node asks for votes.
     others_can_lead: bool = False  # The other voters can still have a leader.
     others_search: bool = False  # Another node looks for a leader in the middle of the case.
-    more_elections: int = 0  # The number of terms from the node's higher term to the next leader, if there are several.
+    more_elections: int = 0  # The number of new terms from the step-down to the next leader, if there are several.
     leaderless_us: int = 0  # The node or the cluster has had no leader for this long.
     nobody_leads_us: int = 0  # The time from the last leader's step-down to the end of the case.
     until_leader_us: int = 0  # The time from a simulated cut to the next leader.

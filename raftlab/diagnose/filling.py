@@ -92,7 +92,9 @@ def _tidy(text: str) -> str:
     for time in re.findall(r"\d\d:\d\d:\d\d", text):
         for period, moment in _NO_PERIODS.items():
             text = text.replace(period.format(time=time), moment.format(time=time))
-    return _SPACE_IN_CHINESE.sub("", re.sub(r"(^|\. )the(?= nodes? (in|with ID) | [^`]+? node's )", r"\1The", text))
+    parts = text.split("`")  # Each second part is a quotation.
+    parts[::2] = (re.sub(r"(^|\. )the(?= nodes? (in|with ID) | .+? node's )", r"\1The", it) for it in parts[::2])
+    return _SPACE_IN_CHINESE.sub("", "`".join(parts))
 
 
 def _only_logged_words(text: str, renamed: Iterable[str]) -> str:

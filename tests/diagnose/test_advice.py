@@ -129,6 +129,12 @@ def test_a_failed_connection_begins_with_its_loss(tmp_path: Path) -> None:
     assert not any("This begins" in str(it.effect) for it in kinds().values())
 
 
+def test_a_quoted_line_gets_no_capital_letter() -> None:
+    error = "failed. the other node's disk is full"
+
+    assert error in fill("It logs `{error}`.", {"error": error})
+
+
 def test_a_quoted_line_ends_with_one_full_stop() -> None:
     assert fill("a logs `{text}`.", {"text": "too old (version: 3.5)."}) == "a logs `too old` (version: `3.5`)."
 

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import gzip
 import re
 from pathlib import Path
 
 import pytest
 
+from raftlab.diagnose import as_text
 from raftlab.diagnose.rendering import with_short_rebuild
 from raftlab.session.debug.view import words_of_event
 from tests.diagnose.test_outages import OUTAGES, diagnosed, recorded
@@ -49,6 +51,13 @@ def test_a_step_names_a_file_only_if_this_step_or_an_earlier_one_makes_it(folder
 def test_the_answer_fits_the_outage(folder: str, right: str, wrong: str) -> None:
     assert re.search(right, answer(folder), re.DOTALL)
     assert not re.search(wrong, answer(folder))
+
+
+def test_a_strange_user_name_stays_out_of_the_advice(tmp_path: Path) -> None:
+    for file in (REPAIRS / "permission-revoked").iterdir():
+        (tmp_path / file.stem).write_bytes(gzip.decompress(file.read_bytes()).replace(rb"\"app\"", rb"\"app$(id)\""))
+
+    assert "user get USER " in as_text(diagnosed(tmp_path), 900)
 
 
 def test_the_end_of_an_unseen_message_says_that_raftlab_does_not_know_the_result() -> None:

@@ -133,6 +133,17 @@ def test_the_commit_of_an_old_entry_is_harmless_if_an_earlier_leader_has_committ
     assert check(path).first.is_harmless
 
 
+def test_the_commit_of_another_entry_at_the_same_index_is_not_safe(path):
+    second = "b term=2 role=candidate vote=b; c term=2 vote=b; b role=leader log=2"
+    third = "b term=3 role=candidate vote=b; c term=3 vote=b; b role=leader; b commit=1"
+    path.write_text(recording(f"{ELECTED}; a log=1 commit=1; {second}; {third}"))
+
+    (found,) = (it for it in check(path).broken if it.invariant == "Own Term")
+
+    assert not found.is_harmless
+    assert "This time" not in found.text
+
+
 def test_own_term_prefers_an_entry_that_no_node_has_committed_yet(path):
     third = "b log=12; c log=12; c term=3 role=candidate vote=c; b term=3 role=follower vote=c; c role=leader"
 

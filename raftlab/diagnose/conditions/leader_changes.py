@@ -94,8 +94,9 @@ def add_lost_elections(case: Case) -> None:
         new = next((it for it in wins if (it.term or 0) >= sign.term), new)
     if new:
         case.marks["new_leader"], case.end_us = new, new.at_us
-        if new.term and sign.term and new.term > sign.term + 1:
-            case.election.more_elections = new.term - sign.term
+        later = history.all("election", ANY_NODE, sign.at_us, new.at_us)
+        terms = {it.term for it in later if it.real and (it.term or 0) > (sign.term or 0)}
+        case.election.more_elections = len(terms) if len(terms) > 1 else 0
         if len(history.files) >= case.majority:
             case.election.leaderless_us = new.at_us - sign.at_us
 
