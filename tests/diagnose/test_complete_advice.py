@@ -53,11 +53,12 @@ def test_the_answer_fits_the_outage(folder: str, right: str, wrong: str) -> None
     assert not re.search(wrong, answer(folder))
 
 
-def test_a_strange_user_name_stays_out_of_the_advice(tmp_path: Path) -> None:
+def test_a_user_name_cannot_imitate_another_error(tmp_path: Path) -> None:
     for file in (REPAIRS / "permission-revoked").iterdir():
-        (tmp_path / file.stem).write_bytes(gzip.decompress(file.read_bytes()).replace(rb"\"app\"", rb"\"app$(id)\""))
+        lines = gzip.decompress(file.read_bytes())
+        (tmp_path / file.stem).write_bytes(lines.replace(rb"\"app\"", rb"\"auth: user name is empty\""))
 
-    assert "user get USER " in as_text(diagnosed(tmp_path), 900)
+    assert "role grant-permission" in as_text(diagnosed(tmp_path), 900)
 
 
 def test_the_end_of_an_unseen_message_says_that_raftlab_does_not_know_the_result() -> None:
