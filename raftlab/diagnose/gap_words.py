@@ -56,6 +56,11 @@ def time_without_majority(known: Evidence, findings: Sequence[Finding]) -> str:
     if not loss or findings[0].leaderless_us or known.ending.cannot_commit:
         return ""
     text = tr("From about {time} on, nobody could write for at least {length}, because too few nodes were running.")
+    if loss.to_us + START_TIME < findings[0].from_us:
+        text = tr(
+            "Earlier, from about {time} on, nobody could write for at least {length}, "
+            "because too few nodes were running."
+        )
     if any(known.history.rival_of(it, loss.from_us) for it in loss.nodes):  # The rival can have accepted writes.
         text = tr("From about {time} on, the old cluster had no majority for at least {length}.")
     return fill(text, {"time": known.time(loss.from_us), "length": known.span(loss.to_us - loss.from_us)})

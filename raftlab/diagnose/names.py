@@ -53,6 +53,6 @@ Mark = Literal[
     "starts_alone", "still_logs", "still_slow", "timeout", "unblocked", "update", "vote_request", "voter_crash",
     "voter_signal", "wakes", "without_tls", "own_id", "costly", "empty_vote", "stuck", "arrival", "quiet_winner",
     "their_leader", "restart", "lost_leader",
-    "slow_stop", "new_start", "disk_still_slow", "disarmed", "asks_again", "already_leads",
+    "slow_stop", "new_start", "disk_still_slow", "disarmed", "asks_again", "already_leads", "earlier_force",
 ]  # fmt: skip
 """A mark gives a name to an event that belongs to a case or to a period."""

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import gzip
+import json
 import re
 from pathlib import Path
 
 import pytest
 
-from raftlab.diagnose import as_text
-from raftlab.diagnose.rendering import with_short_rebuild
+from raftlab.diagnose.rendering import as_text, with_short_rebuild
 from raftlab.session.debug.view import words_of_event
 from tests.diagnose.test_outages import OUTAGES, diagnosed, recorded
 from tests.diagnose.test_ways_through_the_advice import REPAIRS, answer
@@ -37,8 +37,12 @@ def test_a_step_names_a_file_only_if_this_step_or_an_earlier_one_makes_it(folder
 @pytest.mark.parametrize(
     ("folder", "right", "wrong"),
     [
-        ("forced-twice-old-side-leads", "can lack confirmed keys.*member add n1.*> keys.sh.*> writes.sh", "Did that"),
-        ("forced-twice-old-side-leads", "n1 started with `--force-new-cluster`, first at 09:54:11", "had the flag"),
+        ("forced-twice-old-side-leads", "snapshot restore.*can lack confirmed.*> keys.sh.*> writes.sh", "Did that"),
+        ("forced-twice-old-side-leads", "n1's start with `--force-new-cluster` at 09:54:11", "member remove|In that"),
+        ("../rebuilds/added-after-force", "5b. Or, if you choose the old.*snapshot restore", "member remove|In that"),
+        ("last-containers-forced-out", "first at 14:17:21. If the cluster that you keep comes from", "had the flag"),
+        ("forced-in-a-pair", "n3 could not join", "Ask your team"),
+        ("forced-in-a-pair", "Earlier, from about 13:37:40 on, nobody could write", "From about 13:37:40.*too few"),
         ("forced-twice-old-side-leads", "Somebody added n3 to the cluster again", "Somebody removed n3"),
         ("forced-twice-old-side-leads", "1  09:54:41  n1 starts with", "Somebody adds n3"),
         ("second-voter-never-starts", "09:49:31. At 09:50:03, it still had no leader", "could not reach a majority"),
@@ -59,6 +63,20 @@ def test_a_user_name_cannot_imitate_another_error(tmp_path: Path) -> None:
         (tmp_path / file.stem).write_bytes(lines.replace(rb"\"app\"", rb"\"auth: user name is empty\""))
 
     assert "role grant-permission" in as_text(diagnosed(tmp_path), 900)
+
+
+def test_no_voter_is_added_after_the_restore_if_the_forced_node_is_already_removed(tmp_path: Path) -> None:
+    voters = "3d636822cd3987b3 switched to configuration voters=(4423493757689235379 16214211023639725377)"
+    removal = {"msg": "removed member", "removed-remote-peer-id": "8f694c0951679786"}
+    for packed in (REPAIRS / "forced-twice-old-side-leads").iterdir():
+        lines = ({"logger": "raft", "msg": voters}, removal) if packed.stem == "n2.log" else ()
+        added = "".join(json.dumps({"level": "info", "ts": "2027-01-10T09:55:15.000000Z"} | it) + "\n" for it in lines)
+        (tmp_path / packed.stem).write_bytes(gzip.decompress(packed.read_bytes()) + added.encode())
+
+    text = as_text(diagnosed(tmp_path), 900)
+
+    assert re.search("Only 2 voters remain.*snapshot restore", text, re.DOTALL)
+    assert "third voter" not in text
 
 
 def test_the_end_of_an_unseen_message_says_that_raftlab_does_not_know_the_result() -> None:

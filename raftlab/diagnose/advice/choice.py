@@ -10,12 +10,14 @@ from msgspec.structs import replace
 
 from raftlab.diagnose.advice.commands import filled
 from raftlab.diagnose.case import Case
+from raftlab.diagnose.changes import is_added
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.outcome import State, is_rebuilt, not_back_after
 from raftlab.diagnose.playbook import WITHOUT_MAJORITY, Action, Advice, System, kinds_with
+from raftlab.diagnose.windows import EVER
 from raftlab.language import sentences, tr
 
 _SIGNS_TO_READ: Final = 1000
@@ -43,8 +45,10 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
         advice = system.advice["reconnected"] + advice
     elif outcome.state is State.REMOVED and known.lacks_promotion() and known.shows_majority():
         advice = system.advice["not-promoted"]
+    elif outcome.state is State.REMOVED and known.unused_new_ids(case.node):
+        advice = system.advice.get("added-again", advice)
     elif outcome.state is State.REMOVED:
-        advice = system.advice.get("added-again" if known.unused_new_ids(case.node) else "removed-later", advice)
+        advice = () if _is_forced_out(case) else system.advice.get("removed-later", advice)
     elif outcome.state is State.PERHAPS_REPAIRED and any(it.wipes and fill(it.text, values) for it in advice):
         advice = system.advice["perhaps-repaired"] + advice
     elif is_restored and (case.has("exits") or case.kind == "unreachable") and _is_left_out(known, case.node):
@@ -61,6 +65,17 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
         stale = not_back_after(known.history, ("entries-missing",))
         values |= {key: [it for it in values.get(key) or () if it not in stale] for key in _ABSENT}
     return tuple(sorted(fitting(known, advice, values), key=lambda it: not it.repair_first))
+
+
+def _is_forced_out(case: Case) -> bool:
+    """Return whether a start with `--force-new-cluster` has removed the node, and nobody has added it since then."""
+    history, node = case.history, case.node
+    return any(
+        node != it.node
+        and node in history.voters(it.node, it.at_us - 1)
+        and not is_added(history, node, it.at_us, EVER)
+        for it in history.all("forced-new-cluster")
+    )
 
 
 def _is_left_out(known: Evidence, node: str) -> bool:

@@ -21,6 +21,8 @@ def with_third_voter(known: Evidence, main: Finding) -> Finding:
         return main
     if known.ending.sides:
         return main  # The user must first choose one of the clusters.
+    if main.kind == "forced-new-cluster" and main.place_of("new-cluster") is not None:
+        return main  # The restore includes the removed node.
     advice = known.system.advice.get("not-promoted" if known.lacks_promotion() else "two-voters", ())
     new = [filled(it, {"learner": known.learner()}) for it in advice]
     new = [it for it in new if it not in main.do_first]

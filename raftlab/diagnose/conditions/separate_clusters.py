@@ -134,6 +134,18 @@ def add_last_harmful_start(case: Case) -> None:
             case.marks.pop("stop", None)
 
 
+def add_earlier_forced_start(case: Case) -> None:
+    """Add the node's earlier start with `--force-new-cluster`, if another old voter has joined the cluster from it."""
+    history, before_us = case.history, case.start_us - 1
+    forced = history.last("forced-new-cluster", case.node, end_us=before_us)
+    win = history.first("leads", case.node, forced.at_us, before_us) if forced else None
+    if not (win and (cluster := history.clusters.of(case.node, win.at_us))):
+        return
+    joined = _old_voters(case).intersection(history.clusters.nodes_in(cluster, before_us))
+    if any(it.has_no_data for node in joined for it in history.all("started", node, win.at_us, before_us)):
+        case.mark("earlier_force", forced)
+
+
 def add_nodes_forced_out(case: Case) -> None:
     """Add the nodes that stop because the start with `--force-new-cluster` has removed them."""
     expelled = _stops_at_once(case)

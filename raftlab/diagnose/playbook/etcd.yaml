@@ -953,7 +953,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
           --initial-advertise-peer-urls PEER_URL
       risk: "Risk: nobody can write until a majority of the restored nodes runs."
       reason: HOST:PORT is the client address of the chosen cluster. Copy FILE to each node before the restore. Don't use `etcdctl member add` instead of this restore. After `--force-new-cluster`, an added node can lack confirmed keys and still look healthy.
-    - text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
+    - text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}{?!earlier_force}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
       risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts again with its current data, the other nodes stop."
       is_fallback: true
       wipes: true
@@ -961,6 +961,14 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       removes_node: true
       command: *add-again
       reason: &join-old-cluster "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed.\nWhen both commands have worked, start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
+    - &restore-old-cluster
+      <<: *restore-forced
+      text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}{?earlier_force}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. When the old cluster has a leader, save one snapshot of it with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
+      risk: "Risk: nobody can write until a majority of the restored nodes runs. If {node} starts again with its current data, the other nodes stop."
+      is_fallback: true
+      reason: |-
+        HOST:PORT is the client address of the old cluster's leader. Copy FILE to each node before the restore.
+        Don't use `etcdctl member add` instead of this restore. The old cluster comes from {node}'s start with `--force-new-cluster` at {earlier_force.time}. In such a cluster, an added node can lack confirmed keys and still look healthy. So the snapshot can lack keys, too. The next step copies them from {node}'s data.
     - <<: *restore-forced
       text: "{?only_one}{?!old_side}{?!empty}{?old_needs_node}Make sure that {node} runs and still has your keys. Save one snapshot of {node} with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
     - <<: *put-keys
@@ -971,7 +979,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       wipes: true
       reason: "If {node} starts with this data, the other nodes stop."
     - &rejoin-forced
-      text: "{?only_one}{?!old_side}{?empty}When the other nodes have a leader, remove {node} from their cluster. Then add {node} again. Don't use `--force-new-cluster` when you start {node}."
+      text: "{?only_one}{?!old_side}{?empty}{?!earlier_force}When the other nodes have a leader, remove {node} from their cluster. Then add {node} again. Don't use `--force-new-cluster` when you start {node}."
       risk: "Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
       wipes: true
       purpose: add-node
@@ -979,7 +987,14 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       command: *add-again
       reason: *join-old-cluster
     - <<: *rejoin-forced
-      text: "{?only_one}{?old_side}Remove {node} from the old cluster. Then add {node} again. Don't use `--force-new-cluster` when you start {node}."
+      text: "{?only_one}{?old_side}{?!earlier_force}Remove {node} from the old cluster. Then add {node} again. Don't use `--force-new-cluster` when you start {node}."
+    - &restore-with-forced-node
+      <<: *restore-old-cluster
+      text: "{?only_one}{?old_side}{?earlier_force}Stop the clients. Save one snapshot of the old cluster with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}. Don't use `--force-new-cluster` when you start {node}."
+      risk: "Risk: nobody can write until a majority of the restored nodes runs."
+      is_fallback: false
+    - <<: *restore-with-forced-node
+      text: "{?only_one}{?!old_side}{?empty}{?earlier_force}Stop the clients. When the other nodes have a leader, save one snapshot of their cluster with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}. Don't use `--force-new-cluster` when you start {node}."
     - <<: *put-keys
       text: "{?only_one}{?old_side}Your copy of {node}'s data can have keys that the repaired cluster lacks. Copy these keys. In the command, this data is OTHER_DATA."
     - <<: *put-keys

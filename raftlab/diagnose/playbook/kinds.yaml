@@ -478,7 +478,7 @@ stranger:
 forced-new-cluster:
   traits: [explained, data-can-differ, forces-out, removal]
   until: works-again
-  add: [add_last_harmful_start, add_nodes_forced_out, add_newer_commits, add_leaders_after_the_forced_start, add_later_start_without_data, add_line_of_the_removal]
+  add: [add_last_harmful_start, add_earlier_forced_start, add_nodes_forced_out, add_newer_commits, add_leaders_after_the_forced_start, add_later_start_without_data, add_line_of_the_removal]
   headline:
     - "{node} was started with `--force-new-cluster`, but {rival} probably still led the old cluster."
     - "{node} was started with `--force-new-cluster`, and formed a cluster without the other nodes."
