@@ -129,7 +129,7 @@ COMMITTED_AGAIN = f"{STORED}; a commit=1; b term=2 role=candidate vote=b; c term
 
 
 def test_the_commit_of_an_old_entry_is_harmless_if_an_earlier_leader_has_committed_it(path):
-    assert "is safe, because the entry was already committed in term 1." in said(path, COMMITTED_AGAIN)
+    assert "the leader of term 1 had already committed the entry." in said(path, COMMITTED_AGAIN)
     assert check(path).first.is_harmless
 
 
@@ -142,6 +142,12 @@ def test_the_commit_of_another_entry_at_the_same_index_is_not_safe(path):
 
     assert not found.is_harmless
     assert "This time" not in found.text
+
+
+def test_an_earlier_commit_by_a_follower_makes_no_commit_harmless(path):
+    path.write_text(recording(COMMITTED_AGAIN.replace("a commit=1", "b commit=1; b boot=5 commit=0")))
+
+    assert [it.is_harmless for it in check(path).broken if it.invariant == "Own Term"] == [False]
 
 
 def test_own_term_prefers_an_entry_that_no_node_has_committed_yet(path):

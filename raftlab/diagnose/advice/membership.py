@@ -108,7 +108,7 @@ def with_forced_start_warning(known: Evidence, finding: Finding) -> Finding:
         "The files show that {nodes} started with `--force-new-cluster`, first at {time}. "
         "If the cluster that you keep comes from such a start, an added node can lack confirmed keys. "
         "In that case, don't remove or add a node. Stop the clients, and save a snapshot of the cluster that you keep. "
-        "If a node that had this flag runs in that cluster, take the snapshot from this node. "
+        "If the node that started that cluster still runs in it with its old data, take the snapshot from this node. "
         "Then stop all nodes, keep their data, and restore each node from the snapshot. "
         "The old data of {nodes} can have keys that the snapshot lacks. "
         "`raftlab guide real-etcd` shows how you restore the nodes and copy these keys."

@@ -91,14 +91,14 @@ class Commits:
             return
         is_everywhere = sum(it.log.term_at(index) == entry.term for it in self._found.latest.values()) == size
         first = self._by_index.get(index)
-        first_term = first.state.term if first and first.entry.term == entry.term else leader.term
-        # An earlier line from the leader's own term doesn't count, because a follower can record this commit first.
+        # A follower's commit doesn't count, because another bug can make it too early.
+        is_by_leader = first and first.state.role is LEADER and first.entry.term == entry.term
+        first_term = first.state.term if first and is_by_leader else leader.term
         was_committed = first_term < leader.term
         if was_committed:
             words = stored(
-                "{node} commits entry {index} before it commits an entry from its own term {term}. This time the "
-                "commit is safe, because the entry was already committed in term {first_term}. "
-                "But that can be just luck."
+                "{node} commits entry {index} before it commits an entry from its own term {term}. This time, the "
+                "leader of term {first_term} had already committed the entry. In another run, this can be different."
             )
         elif is_everywhere:
             words = stored(
