@@ -398,7 +398,7 @@ def test_the_writes_that_a_forced_start_has_dropped_are_comments_and_get_a_note(
     wal.entry(1, 1, kind=1)
     wal.entry(2, 2)
     wal.put(3, 2, b"c")
-    why = "# `--force-new-cluster` has dropped this write from the log. Check whether the database has it."
+    why = "# `--force-new-cluster` has dropped this write from the log. If your cluster lacks it, you can repeat it."
     note = (
         "`--force-new-cluster` has dropped the write in entry 1 from the log. To see all dropped writes, use --last 3"
     )

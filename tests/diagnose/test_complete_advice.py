@@ -46,6 +46,7 @@ def test_a_step_names_a_file_only_if_this_step_or_an_earlier_one_makes_it(folder
         ("forced-twice-old-side-leads", "Somebody added n3 to the cluster again", "Somebody removed n3"),
         ("forced-twice-old-side-leads", "1  09:54:41  n1 starts with", "Somebody adds n3"),
         ("second-voter-never-starts", "09:49:31. At 09:50:03, it still had no leader", "could not reach a majority"),
+        ("forced-twice-then-restored", "lost writes from around 11:23:03", "from around 11:23:24"),
         ("second-voter-starts-late", "29.5 s", "12.5 s"),
         ("client-expired-everywhere", "n1, n2 and n3 refused.*first: Check the certificate", "clock of n1\\."),
         ("swapped-with-quiet-leader", "n1 seems to be the leader", "whether this node hangs"),

@@ -591,7 +591,7 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
 @pytest.mark.parametrize(
     ("lesson", "step", "keys", "texts"),
     [
-        ("vote-rule", 2, "h p enter n", ["crash n2 (c)", "Hint:", "It is your turn."]),
+        ("vote-rule", 2, "h h h p enter n", ["crash n2 (c)", "Hint:", "It is your turn."]),
         ("partition-recovery", 4, "r enter space", ["The animation is paused."]),
         ("partition-recovery", 3, "1 enter", ["s solution", "b back", "q quit"]),
         ("partition-recovery", 3, "1 enter 2 enter", ["1  ✗", "2  ✗"]),

@@ -968,7 +968,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       is_fallback: true
       reason: |-
         HOST:PORT is the client address of the old cluster's leader. Copy FILE to each node before the restore.
-        Don't use `etcdctl member add` instead of this restore. The old cluster comes from {node}'s start with `--force-new-cluster` at {earlier_force.time}. In such a cluster, an added node can lack confirmed keys and still look healthy. So the snapshot can lack keys, too. The next step copies them from {node}'s data.
+        Don't use `etcdctl member add` instead of this restore. The old cluster comes from {node}'s start with `--force-new-cluster` at {earlier_force.time}. In such a cluster, an added node can lack confirmed keys and still look healthy. So the snapshot can lack keys, too. The next two steps look for these keys in the old data.
     - <<: *restore-forced
       text: "{?only_one}{?!old_side}{?!empty}{?old_needs_node}Make sure that {node} runs and still has your keys. Save one snapshot of {node} with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
     - <<: *put-keys
@@ -1012,11 +1012,14 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
         Do this step once for each old directory, and begin with the old cluster's data.
         Read the notes that raftlab prints: the script can skip confirmed writes. If two clusters have changed the same key, only your clients know which value is right. For Kubernetes, skip this step: raftlab can't repeat its transactions.
         To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
-    - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later. The second command lists such writes. Run it for each data directory and each copy."
+    - &check-lost-writes
+      text: "{?works_again}{?!was_alone}{?!earlier_force}Check whether clients have lost writes from around {time} or later. The second command lists such writes. Run it for each data directory and each copy."
       reason: When {node} formed its own cluster, it had only its own data. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes.
       command: |-
         etcdctl --endpoints=CLIENT_URL snapshot save now.db
         raftlab etcd writes OLD_DIR --not-in now.db
+    - <<: *check-lost-writes
+      text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {earlier_force.time} or later. The second command lists such writes. Run it for each data directory and each copy."
     - {<<: *same-hashes, text: "{?!was_alone}After the repair, check that all nodes have the same hash. Stop the clients for this check."}
   certificate-expired:
     - text: Find each expired certificate with the command below, and replace it. Don't restart a running node until you have done this.

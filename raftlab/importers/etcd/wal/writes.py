@@ -118,7 +118,10 @@ class Write(NamedTuple):
         if self.has_damaged_wal:
             yield tr("This WAL is damaged. So perhaps etcd has never applied this write.")
         if self.is_dropped:
-            yield tr("`--force-new-cluster` has dropped this write from the log. Check whether the database has it.")
+            yield tr(
+                "`--force-new-cluster` has dropped this write from the log. "
+                "If your cluster lacks it, you can repeat it."
+            )
         elif self.is_replaced:
             yield tr("A snapshot has replaced this entry. So perhaps etcd has never applied this write.")
         elif self.is_above_commit and not self.has_damaged_wal:
