@@ -68,7 +68,7 @@ def test_each_alternative_begins_with_its_condition() -> None:
 def test_an_alternative_follows_only_an_action_that_has_a_condition() -> None:
     for advice in system_of("etcd").advice.values():
         for first, second in pairwise(advice):
-            assert not second.is_fallback or re.match(r"(\{\?!?\w+\})*(If|When) ", first.text)
+            assert not second.is_fallback or re.match(r"(\{\?!?\w+\})*(If|When|Or, if) ", first.text)
 
 
 def test_a_repair_that_is_left_out_takes_its_alternative_with_it() -> None:
