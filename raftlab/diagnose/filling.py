@@ -22,7 +22,7 @@ _START_AND_END: Final = 150
 _SHORTEST_END: Final = 50
 _LONGEST_END: Final = 100
 """Of a value with more than `_LONGEST_VALUE` characters, a sentence shows only the start and the end."""
-_VALUE: Final = re.compile(r"\{(\?!?|)([a-z_.]+)\}")
+_VALUE: Final = re.compile(r"\{(\?!?|)([a-z_.]+)\}('s|)")
 _NO_PERIODS: Final = {
     tr_as("no period", "From {time} to {time}"): tr_as("no period", "At {time}"),
     tr_as("no period", "from {time} to {time}"): tr_as("no period", "at {time}"),
@@ -48,15 +48,15 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
         return singular if len(values[key]) == 1 else plural
 
     def insert(found: re.Match[str]) -> str:
-        is_hidden, key = found.groups()
+        is_hidden, key, possessive = found.groups()
         words = _shortened if key.endswith(_CLIENT_KEYS) else _words
         text = "" if is_hidden else words(values[key])
         if key in quoted:
-            return _only_logged_words(text, values.get("renamed", ()))
-        if text.startswith(UNNAMED) and found.string.startswith("'s", found.end()):
+            return _only_logged_words(text, values.get("renamed", ())) + possessive
+        if possessive and text.startswith(UNNAMED):
             text = f"the {text.removeprefix(UNNAMED)} node"  # not translated: only English texts have "'s".
         is_code = found.string.count("`", 0, found.start()) % 2
-        return text.replace("\n", " ").replace("`", r"\x60" if is_code else "`")  # A backtick would end the code.
+        return text.replace("\n", " ").replace("`", r"\x60" if is_code else "`") + possessive  # A backtick ends code.
 
     if not (sentence := first_known(choices, values)):
         return ""
@@ -66,7 +66,7 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
 
 def shown_keys(choices: Sentences, values: dict[str, Any]) -> set[str]:
     """Return the names of the values that `fill` shows."""
-    return {key for is_hidden, key in _VALUE.findall(first_known(choices, values)) if not is_hidden}
+    return {key for is_hidden, key, _ in _VALUE.findall(first_known(choices, values)) if not is_hidden}
 
 
 def shown_values(choices: Sentences, values: dict[str, Any]) -> frozenset[str]:
@@ -78,7 +78,7 @@ def shown_values(choices: Sentences, values: dict[str, Any]) -> frozenset[str]:
 def first_known(choices: Sentences, values: dict[str, Any]) -> str:
     """Return the first sentence in which each `{name}` and `{?name}` is set, and no `{?!name}` is. Or return ""."""
     texts = (choices,) if isinstance(choices, str) else choices
-    fits = (it for it in texts if all(bool(values.get(key)) != (how == "?!") for how, key in _VALUE.findall(it)))
+    fits = (it for it in texts if all(bool(values.get(key)) != (how == "?!") for how, key, _ in _VALUE.findall(it)))
     return next(fits, "")
 
 
