@@ -113,8 +113,6 @@ class Menus:
             options = [*(Option(text, text) for text in suggestions), Option("", tr("type something else"))]
             title = tr("What does the client send to the leader?")
             last = {it.text for node in self._cluster.nodes.values() for it in node.log.tail(1)}
-            # When a lease ends, the leader writes such an entry by itself.
-            last = {text for text in last if not text.startswith("lease revoke")}  # not translated
             place = next((place for place, text in enumerate(suggestions) if text in last), 0)  # A task can repeat it.
             self._display.ask(Choice(title, options, place, self._send_or_ask, takes_text=True))
         else:
