@@ -5,10 +5,9 @@ from __future__ import annotations
 import click
 
 from raftlab.cli.help import examples
-from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
 lazy from raftlab.tui.starting import break_raft
-lazy from raftlab.tui.terminal import has_terminal
+lazy from raftlab.tui.terminal import require_terminal
 
 
 @click.command(epilog=examples("raftlab break", "raftlab break figure-8", "raftlab break game"))
@@ -18,8 +17,6 @@ def command(name: str) -> None:
 
     To play a game, run `raftlab break game`. raftlab secretly switches one rule off, and you must find this rule.
     """
-    if not has_terminal():
-        raise RaftlabError(
-            tr("`raftlab break` needs a terminal. Without a terminal, use `raftlab explore`: it prints plain text")
-        )
+    instead = tr("Without a terminal, use `raftlab explore`: it prints plain text")
+    require_terminal("`raftlab break`", instead)  # not translated
     break_raft(name)

@@ -9,11 +9,10 @@ import click
 from raftlab.cli.help import examples
 from raftlab.cli.options import lesson_or_number, lessons_option
 from raftlab.cli.output import say, say_note
-from raftlab.core.errors import RaftlabError
 from raftlab.core.widths import cells, padded
 from raftlab.language import tr
 lazy from raftlab.tui.starting import home_screen, learn
-lazy from raftlab.tui.terminal import has_terminal
+lazy from raftlab.tui.terminal import has_terminal, require_terminal
 lazy from raftlab.tutor.course import course
 lazy from raftlab.tutor.library import course_option, open_lesson
 lazy from raftlab.tutor.progress import Progress
@@ -31,14 +30,10 @@ def command(lesson: str | None) -> None:
         _list()
         return
     found, _ = open_lesson(lesson)
-    if not has_terminal():
-        raise RaftlabError(
-            tr(
-                "`raftlab learn {name}` needs a terminal. Without a terminal, you can list the lessons with "
-                "`raftlab lessons`, or print a short tour with `raftlab`",
-                name=found.name,
-            )
-        )
+    require_terminal(
+        f"`raftlab learn {found.name}`",  # not translated
+        tr("Without a terminal, you can list the lessons with `raftlab lessons`, or print a short tour with `raftlab`"),
+    )
     learn(lesson)
 
 

@@ -79,7 +79,6 @@ def home_screen() -> None:
 
 def break_raft(name: str) -> None:
     """Show the screen "Break Raft". Raise RaftlabError if `name` is unknown."""
-    require_size("raftlab break")  # not translated
     room = room_with_saved_game(name)
     _run(lambda: RoomScreen(room))
 
@@ -100,7 +99,6 @@ def learn(name: str) -> None:
     Raises:
         LessonError: there is no such lesson, or its files have mistakes.
     """
-    require_size("raftlab learn")  # not translated
     screen = learn_screen(name)
     _run(lambda: screen)
 

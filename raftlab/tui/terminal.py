@@ -31,13 +31,24 @@ _ESCAPES: Final = re.compile(r"\x1b(\[[0-?]*[@-~]|\][^\x07\x1b]*\x07)?")
 
 def has_terminal() -> bool:
     """Return whether both the input and the output are connected to a terminal."""
-    return has_drawing() and sys.__stdin__ is not None and sys.__stdin__.isatty()
+    return not _why_no_terminal()
 
 
 def has_drawing() -> bool:
     """Return whether the output goes to a terminal. Standard input doesn't matter here."""
-    streams = (sys.__stdout__, sys.__stderr__)
-    return os.environ.get("TERM") != "dumb" and all(stream is not None and stream.isatty() for stream in streams)
+    return not _why_no_terminal(needs_input=False)
+
+
+def _why_no_terminal(*, needs_input: bool = True) -> str:
+    """Return the reason why raftlab has no terminal, or "" if it has one."""
+    if os.environ.get("TERM") == "dumb":
+        return tr("the environment variable `TERM` is `dumb`")
+    streams = [
+        (sys.__stdout__, tr("its output goes to a file or a pipe")),
+        (sys.__stderr__, tr("its error output (`2>`) goes to a file or a pipe")),  # Textual draws on standard error.
+        *([(sys.__stdin__, tr("its input comes from a file or a pipe"))] if needs_input else []),
+    ]
+    return next((cause for stream, cause in streams if stream is None or not stream.isatty()), "")
 
 
 def require_terminal(command: str, instead: str) -> None:
@@ -46,8 +57,9 @@ def require_terminal(command: str, instead: str) -> None:
     The message names `command`, such as "raftlab debug". `instead` is a sentence that says what to do without a
     terminal.
     """
-    if not has_terminal():
-        raise RaftlabError(tr("{command} needs a terminal. {instead}", command=command, instead=instead))
+    if cause := _why_no_terminal():
+        text = tr("{command} needs a terminal, but {cause}. {instead}")
+        raise RaftlabError(text.format(command=command, cause=cause, instead=instead))
     require_size(command)
 
 

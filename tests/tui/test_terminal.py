@@ -6,9 +6,12 @@ import signal
 import subprocess
 import sys
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
+from click.testing import CliRunner
 
+from raftlab.cli import main
 from raftlab.tutor.library import lesson_names
 from raftlab.tutor.progress import Progress
 from tests.tui.screens import a_trace
@@ -41,6 +44,27 @@ def test_without_a_terminal_debug_names_what_works_without(trace: Path) -> None:
     assert "needs a terminal" in done.stderr
     assert "raftlab events" in done.stderr
     assert done.stdout == ""
+
+
+@pytest.mark.parametrize("arguments", [["learn", "1"], ["break"]])
+@pytest.mark.parametrize(
+    ("redirected", "term", "cause"),
+    [
+        ("stderr", "xterm", "its error output (`2>`) goes to"),
+        ("stdout", "xterm", "its output goes to"),
+        ("stdin", "xterm", "its input comes from"),
+        ("", "dumb", "`TERM` is `dumb`"),
+    ],
+)
+def test_without_a_terminal_the_error_names_the_cause(
+    arguments: list[str], redirected: str, term: str, cause: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for name in ("stdin", "stdout", "stderr"):
+        monkeypatch.setattr(sys, f"__{name}__", Mock(**{"isatty.return_value": name != redirected}))
+
+    result = CliRunner(env={"TERM": term}).invoke(main, arguments)
+
+    assert cause in f"{result.output} {result.exception}"
 
 
 def test_without_a_terminal_debug_first_says_what_is_wrong_with_the_files(trace: Path) -> None:
