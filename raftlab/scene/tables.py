@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from raftlab.core.model import Cluster, Node
+    from raftlab.scene.picture import Picture
     from raftlab.trace import Timeline
 
 _DOWN: Final = tr_as("node", "down")
@@ -48,6 +49,10 @@ class Table(Struct, frozen=True):
     timeout_us: int | None = None
     full_us: int = 0
     comes_later: bool = False
+
+    def repeats(self, picture: Picture) -> bool:
+        """Return whether the picture already shows all that the table says."""
+        return self.kind == "hears" and bool(picture.on_map)
 
     def rows(self, timeline: Timeline, position: int, *, heading: bool = False) -> Rows:
         """Return the rows of the table after the event at `position`."""
@@ -353,6 +358,7 @@ KINDS: Final = {
     "keys": (tr("The newest value in the cluster"), _keys),
     "sessions": (tr("What each node remembers"), _sessions),
     "voters": (tr("The list of voters on {nodes}"), _voters),
+    "lists": (tr("The list of voters on {nodes}"), _voters),
     "hears": (tr("The working links of {nodes}"), _hears),
     "clients": (tr("What the clients know"), _clients),
 }

@@ -316,8 +316,7 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     beat, moment = story.beats[number], (story.timeline, min(story.last_of(number), lane.position))
     pictured = min(result_position(story, number), lane.position)  # A later beat can show the rest of a node's step.
     act = _with_slide_look(story.act(number), beat)
-    in_picture = ("commits", "hears") if act.end.on_map else ("commits",)
-    tables = tuple(it for it in tables_for(play, cluster) if it.kind not in in_picture)
+    tables = tuple(it for it in tables_for(play, cluster) if it.kind != "commits" and not it.repeats(act.end))
     has_room = len(show.players) == 1 and not show.board and len(act.end.columns) <= COLUMNS
     title = lane.title if len(show.players) > 1 or (show.board and show.board.sheet.act) else ""
     if isinstance(beat, Deletion) and act.end.check:  # The students must look at the conflict, and not at the check.

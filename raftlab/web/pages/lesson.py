@@ -306,10 +306,8 @@ class LessonPage(Page):
             yield figure(name, is_animated, words, room, stage.labels, len(step.show) > 1 and self._tables(number))
 
     def _tables(self, cluster: int) -> Child:
-        if self._show.has_table_in_picture:
-            return False
-        has_links_below = self._browser.is_phone and calm(self._show.labelled_scene(cluster)).after.on_map
-        if has_links_below and [it.kind for it in self.play.step.tables] == ["hears"]:
+        repeats = (it.repeats(calm(self._show.labelled_scene(cluster)).after) for it in self.play.step.tables)
+        if self._show.has_table_in_picture or (self._browser.is_phone and all(repeats)):
             return False
         tables = groupby(self._show.tables_of(cluster, headings=True), bool)  # An empty row separates two tables.
         return tag("div.tables", (table(Sheet(rows=(*rows,)), self._browser) for _, rows in tables))
