@@ -828,6 +828,22 @@ def test_fewer_voters_make_writing_fast_but_the_learner_must_still_write(voters:
     assert lesson.passed
 
 
+@pytest.mark.parametrize(("target", "has_two_crowns"), [("n3", True), ("n2", False)])
+def test_a_handover_explains_the_second_crown(target: str, has_two_crowns: bool) -> None:
+    show = course_step("cost", "exam-wrong-city")
+
+    show.do(TransferLeadership(target))
+
+    (win,) = (it for it in show.players[0].show.beats if it.kind == "elect.win")
+    assert ("grey crown marks the old leader, n1" in win.reason) == has_two_crowns
+
+
+def test_a_table_shows_the_lists_of_the_two_candidates() -> None:
+    rows = course_step("joint-consensus", "two-candidates").tables()
+
+    assert [row[1].text for row in rows] == ["uses the list (n1 n2 n3 n4 n5)", "uses the list (n3 n4 n5)"]
+
+
 @pytest.mark.parametrize("text", ["300", "300 ms", "300ms"])
 def test_a_number_can_have_the_unit_of_its_question_but_no_other_unit(text: str) -> None:
     lesson = LessonPlay(*open_lesson("tuning"), Progress(), "exam-round-trip")
@@ -1259,6 +1275,14 @@ def test_no_term_looks_like_a_commit_index(step: str) -> None:
             "no-log",
         ),
         ("single-server-changes", "exam-replace", [ChangeMembers(("n1", "n2", "n3", "n4"), ())], "added-first"),
+        (
+            "joint-consensus",
+            "empty-node",
+            [ChangeMembers(("n1", "n2", "n3"), ("n4",)), ChangeMembers(("n1", "n2", "n3"), ())],
+            "outside",
+        ),
+        ("joint-consensus", "remove-leader", [ChangeMembers(("n1", "n4"), ())], "another-node"),
+        ("joint-consensus", "remove-leader", [ChangeMembers(("n3", "n4"), ())], "another-node"),
         (
             "single-server-changes",
             "own-term-first",

@@ -351,7 +351,7 @@ async def test_the_goal_stays_visible_when_an_animation_takes_lines_from_the_tex
     ("lesson", "step", "keys", "top"),
     [
         ("reads", 3, "p enter n", "Now cause a stale read"),
-        ("single-server-changes", 2, "slash 1 enter n", "Commit two different entries"),
+        ("single-server-changes", 2, "slash 1 enter n", "Make two leaders commit"),
         ("single-server-changes", 2, "slash 1 enter", "First cut n2 and n3 off"),
     ],
 )

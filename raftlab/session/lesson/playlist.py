@@ -90,6 +90,9 @@ def adapt_beats(play: LessonPlay, show: Show) -> None:
             beat.wording.lead_in = tr("{node} changes its list of voters.", node=beat.node)
         if beat.kind == "elect.win":  # The winner gets its crown only at the end of the beat.
             beat.wording.lead_in = tr("{node} counts its votes.", node=beat.node)
+            if "transfer" in play.allowed and (old := show.timeline.state(beat.position).leaders()[1:]):
+                text = tr("The grey crown marks the old leader, {node}. It is still in term {term}.")
+                beat.reason = text.format(node=old[0].name, term=old[0].current_term)
             if compares_terms and isinstance(beat, ElectionResult):
                 explain_newer_log(show.timeline, beat)
         if is_open_task and beat.kind == "stays" and longer_logs(show.timeline.state(beat.position)):
