@@ -467,12 +467,17 @@ class Picture(Struct, frozen=True):
         """Return whether to draw a node's cut link. We do this only if exactly one node isn't a follower."""
         return row.is_cut and sum(other.role != "follower" for other in self.rows) == 1
 
+    @property
+    def has_common_remark(self) -> bool:
+        """Return whether all nodes have the same remark."""
+        return all(it.remark and it.remark == self.rows[0].remark for it in self.rows)
+
     def before_label(self, row: Row, columns: Sequence[int]) -> int:
         """Return how many columns come before a row's label.
 
         A remark about all nodes or about an old leader follows the longest log, so that it doesn't look like an entry.
         """
-        is_last = row.remark and (row.role == "old" or all(it.remark == row.remark for it in self.rows))
+        is_last = row.remark and (row.role == "old" or self.has_common_remark)
         return max(it.filled(columns) for it in (self.rows if is_last else [row]))
 
     def sides(self) -> dict[str, int]:

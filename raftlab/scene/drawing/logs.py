@@ -81,13 +81,15 @@ def draw_remark(layout: Layout, row: Row, y: float) -> list[Shape]:
     if row.role != "follower" and not (row.log or row.fault):  # This empty log is too far from its node.
         return draw_beside(layout, row, "remark", row.remark, layout.theme.ink)
     x, room = _room_after_log(layout, row)
-    if row.role == "follower" and _size_in_two_lines(row.remark, room) < _SMALLEST_REMARK:
+    # A remark about all nodes stays through many beats. At the left of a follower, their messages would cover it.
+    prefers_below = row.role == "leader" or (layout.picture.has_common_remark and not layout.are_rows_close)
+    if row.role == "follower" and not prefers_below and _size_in_two_lines(row.remark, room) < _SMALLEST_REMARK:
         if not _is_free_at_left(layout, row, y):
             return []
         x, room = _room_at_left(layout)
     lines = [row.remark] if size_to_fit(row.remark, 36, room) >= 30 else two_lines(row.remark)
     size = min(size_to_fit(it, 36 if len(lines) == 1 or layout.has_wide_entries else 30, room) for it in lines)
-    is_tight = (size < _SMALLEST_REMARK and row.snapshot) or (size < 30 and row.role == "leader")
+    is_tight = (size < _SMALLEST_REMARK and row.snapshot) or (size < 30 and prefers_below)
     if is_tight and not layout.are_rows_close:
         below = y + layout.cell_height / 2 + 42
         return [Text(f"{row.name} remark", 1, x - 16, below, row.remark, 34, layout.theme.ink, "end")]
