@@ -30,6 +30,7 @@ from raftlab.scene.lecture.details import (
     after_timeout,
     entries_on_their_way,
     of_real_cluster,
+    with_buyers_of_deleted,
     with_timers,
     without_covered_groups,
 )
@@ -39,7 +40,7 @@ from raftlab.scene.story.beat import Beat
 from raftlab.trace import Timeline
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
+    from collections.abc import Collection, Iterator, Sequence
 
     from raftlab.core.events import MessageSent
     from raftlab.core.model import Cluster
@@ -113,6 +114,8 @@ class BeatActs:
                 act = Act(act.end, act.end)
             if self._lecture:
                 act = self._lecture.finished(act, beat)
+                if number and beat.is_about("log.drop"):
+                    act = with_buyers_of_deleted(act, self.act(number - 1).end)
             if self._hidden:
                 act = act.changed(lambda it: without(it, self._hidden))
             if self.hides_terms:
@@ -216,18 +219,22 @@ class BeatActs:
             return []
         cluster = self._timeline.state(self.last_of(number))
         act, now, found = self.act(number), messages_on_their_way(cluster), list[Flight]()
-        for at in reversed(range(-1, number)):  # The number -1 means the picture before a teacher's action.
-            position = self.last_of(at) if at >= 0 else self._start - 1
+        for position, flights in self._earlier_flights(number):
             now = [it for it in now if it in messages_on_their_way(self._timeline.state(position))]
             if not (ways := {(it.node, it.to) for it in now if _brings_entries(it, cluster)}):
                 break
-            flights = self.act(at).flights if at >= 0 else self.flights_before
             slow = (it for it in flights if it.is_slow and (it.source, it.target) in ways)
             found += [it for it in slow if all(it.name != other.name for other in (*act.flights, *found))]
         if self._is_what_if and not self._is_lesson and self._beats[number].is_about("fault"):
             # A sender has stopped. Its entries still arrive, even if no picture has shown them as slow.
             found += [it for it in entries_on_their_way(act.end, cluster) if all(it.name != one.name for one in found)]
         return found
+
+    def _earlier_flights(self, number: int) -> Iterator[tuple[int, Sequence[Flight]]]:
+        """Yield the position and the messages of each earlier picture, back to the one before a teacher's action."""
+        for at in reversed(range(number)):
+            yield self.last_of(at), self.act(at).flights
+        yield self._start - 1, self.flights_before
 
 
 def _brings_entries(sent: MessageSent, cluster: Cluster) -> bool:

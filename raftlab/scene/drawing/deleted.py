@@ -67,6 +67,7 @@ def _deleted_beside(layout: Layout, row: Row, cells: list[Cell], y: float) -> li
     # A leader's crown reaches into the row above the leader.
     is_near = any(it.role != "follower" and 0 <= layout.y[it.name] - y < 170 for it in picture.rows)
     free = places.leader_x + 40 if is_near else places.margin
+    free = max(free, _end_of_client(layout, row))
     if left < free or _is_left_taken(layout, row):
         return []
     label = Text(label_keys.deleted(row.name), 1, start, y + 13, word, SMALLEST, layout.theme.bad)
@@ -85,14 +86,20 @@ def _count_beside(layout: Layout, row: Row, count: int, y: float) -> list[Shape]
     """Write the number of deleted entries at the left of a follower. Return nothing if there is no room."""
     words = tr_count("{count} entry deleted", "{count} entries deleted", count)
     end = layout.x(row) - layout.half_width(row) - 16
-    if end - width_of(words, SMALLEST) < layout.places.margin or _is_left_taken(layout, row):
+    free = max(layout.places.margin, _end_of_client(layout, row))
+    if end - width_of(words, SMALLEST) < free or _is_left_taken(layout, row):
         return []
     return [Text(label_keys.deleted(row.name), 1, end, y + 13, words, SMALLEST, layout.theme.bad, "end")]
+
+
+def _end_of_client(layout: Layout, row: Row) -> float:
+    """Return the x at which the words of the row's client end, or 0 if the row has no client."""
+    return max((190 + width_of(it.words, SMALLEST) for it in layout.picture.clients if it.node == row.name), default=0)
 
 
 def _is_left_taken(layout: Layout, row: Row) -> bool:
     """Return whether something else needs the room at the left of a follower."""
     picture = layout.picture
-    has_client = any(it.node == row.name for it in picture.clients)
+    has_client = any(it.node == row.name and not it.has_left for it in picture.clients)
     has_bar = picture.bars and not layout.places.is_narrow
     return bool(has_bar or picture.is_asked or picture.arrows() or picture.is_cut(row) or row.fault or has_client)

@@ -12,6 +12,7 @@ from raftlab.core.messages import AppendEntries
 from raftlab.core.quorum import configuration, voters_of
 from raftlab.language import tr, tr_as
 from raftlab.scene.acts.messages import look_of
+from raftlab.scene.lecture.tickets import buyer_of
 from raftlab.scene.picture import Client
 from raftlab.scene.reach import config_of, messages_on_their_way, reached, runs
 from raftlab.scene.words import is_person, names_node
@@ -214,6 +215,13 @@ def with_buyers_of(act: Act, leaders: Collection[str], *, keeps_tickets: bool = 
         Client(it.name, tr("must ask again") if it.is_waiting else it.words, it.node, has_left=True) for it in buyers
     )
     return replace(act, end=replace(act.end, waiting=(*act.end.waiting, *left)))
+
+
+def with_buyers_of_deleted(act: Act, earlier: Picture) -> Act:
+    """Keep each buyer who has stopped waiting in the `earlier` picture, if the buyer's node now deletes the entry."""
+    deleted = {(node, buyer_of(cell.text)) for node, cell in act.end.deleted}
+    buyers = [it for it in earlier.waiting if it.has_left and (it.node, it.name) in deleted]
+    return act.changed(lambda it: replace(it, waiting=(*it.waiting, *buyers)))
 
 
 def with_crash_frame(act: Act) -> Act:
