@@ -36,6 +36,13 @@ def real_term_8() -> Show:
     return Show(recite(scene(10).timeline, lines), is_lecture=True)
 
 
+@cache
+def end_of_change() -> Show:
+    """Return three steps that follow scene 12: n1 adds "new", sends it, and steps down."""
+    lines = (StoryLine("conf.new", at_us=4_000_000), StoryLine(at_us=4_030_000, say="Sent."), StoryLine("down.left"))
+    return Show(recite(scene(12).timeline, lines), is_lecture=True)
+
+
 def steps(show: Show, kind: str) -> list[int]:
     return [number for number, beat in enumerate(show.beats) if beat.kind == kind]
 
@@ -139,10 +146,10 @@ def test_the_shortest_timers_belong_to_the_next_candidates() -> None:
     assert [[name for name in it if it[name] == min(it.values())] for it in timers] == [["n3"], ["n1", "n5"], ["n5"]]
 
 
-def test_bob_stays_in_the_picture_until_his_leader_has_stepped_down() -> None:
+def test_bob_stays_in_the_picture_until_his_entry_is_deleted() -> None:
     show = scene(6)
     assert [step for step in range(len(show.beats)) if nodes_with("Bob", show, step)] == [
-        *range(1, steps(show, "down.term")[0] + 1),
+        *range(1, steps(show, "log.drop")[0] + 1),
         *steps(show, "read.answer"),
     ]
 
@@ -159,9 +166,9 @@ def test_a_ticket_appears_with_the_answer_and_stays_after_the_leaders_crash() ->
     assert [step for step in range(len(show.beats)) if show.act(step).end.tickets] == list(range(told, len(show.beats)))
 
 
-def test_bob_does_not_come_back_while_his_entry_is_deleted() -> None:
+def test_bob_does_not_wait_again_while_his_entry_is_deleted() -> None:
     (step,) = steps(scene(6), "log.drop")
-    assert [it.name for it in scene(6).act(step).start.waiting] == ["Eva"]
+    assert [it.words for it in scene(6).act(step).start.waiting if it.name == "Bob"] == ["must ask again"]
 
 
 def test_a_timer_is_bright_only_if_it_really_runs_out_next() -> None:
@@ -345,8 +352,7 @@ def test_the_caption_before_a_commit_names_the_command() -> None:
 
 
 def test_the_hall_sees_which_voters_confirm_the_new_list() -> None:
-    (step,) = steps(scene(12), "down.left")
-    act = scene(12).act(step)
+    act = end_of_change().act(2)
     assert (act.start.row("n1").role, act.end.row("n1").role) == ("leader", "former")
     assert [bar.counted for bar in act.end.bars] == [("n3", "n4")]
 
@@ -383,9 +389,9 @@ def test_no_buyer_comes_back_during_a_membership_change() -> None:
 
 
 def test_the_captions_of_a_membership_change_leave_no_gap() -> None:
-    (step,) = steps(scene(12), "conf.new")
-    assert scene(12).beats[step - 1].sentence == 'n1 commits "old+new".'
-    assert "n2" in scene(12).beats[step + 1].reason
+    *_, commit, rule = scene(12).beats
+    assert commit.sentence == 'n1 commits "old+new". Then it adds the entry "new".'
+    assert '"new" will end the change' in rule.reason
 
 
 def test_the_hall_sees_that_bob_waits_for_the_old_voters() -> None:
@@ -484,6 +490,22 @@ def test_a_leader_steps_down_in_a_step_of_its_own(number: int, buyer: str, then:
     (step,) = steps(scene(number), "down.term")
     assert [it.kind for it in scene(number).beats[step - 1 : step + 2]] == ["fault", "down.term", then]
     assert drawn(scene(number), step)[f"client {buyer} words"].text == "must ask again"
+
+
+@pytest.mark.parametrize(("number", "node"), [(6, "n1"), (12, "n3")])
+def test_bob_stays_beside_his_deleted_entry(number: int, node: str) -> None:
+    (step,) = steps(scene(number), "log.drop")
+    shapes = drawn(scene(number), step)
+    deleted = [box(it) for key, it in shapes.items() if key.startswith(f"{node} deleted") and isinstance(it, Text)]
+
+    assert "Bob" in [it.name for it in scene(number).act(step).start.waiting]
+    assert box(shapes["client Bob words"])[2] < min(it[0] for it in deleted)
+    assert max(it[2] for it in deleted) < shapes[f"{node} disc"].x
+
+
+def test_the_rule_about_both_majorities_has_both_bars() -> None:
+    end = scene(12).act(len(scene(12).beats) - 1).end
+    assert [bar.counted for bar in end.bars] == [("n1", "n2", "n3"), ("n3", "n4")]
 
 
 def test_two_candidates_also_ask_each_other() -> None:

@@ -53,9 +53,10 @@ def test_the_hints_for_keys_leave_room_for_the_lists_of_voters() -> None:
 
 
 def test_the_two_rules_about_membership_changes_are_alternatives() -> None:
-    rules = [it.rule for it in parts().values() if " way" in it.rule]
+    single, joint = (it.rule for name, it in parts().items() if "members" in name)
 
-    assert [it.split()[0] for it in rules] == ["One", "Another"]
+    assert single.startswith("One safe way")
+    assert joint.startswith("To replace several voters")
 
 
 def test_the_notes_of_the_short_lecture_do_not_offer_a_shorter_lecture() -> None:

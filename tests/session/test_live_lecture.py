@@ -1257,6 +1257,11 @@ def after(scene: int, step: int, keys: str) -> Scene:
     return scene_of(it)
 
 
+@pytest.mark.parametrize(("step", "forgets"), [(9, True), (1, False)])
+def test_a_restart_forgets_the_commits_if_there_are_any(step: int, forgets: bool) -> None:
+    assert ("forgets which entries are committed" in after(3, step, "2 c 2 r").reason) == forgets
+
+
 def test_the_progress_bar_is_not_full_while_a_live_scene_goes_on() -> None:
     scene = after(5, 1, "1 c > > >")
 

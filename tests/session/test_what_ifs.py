@@ -295,7 +295,9 @@ def test_an_entry_that_adds_only_learners_is_not_called_a_new_list_of_voters() -
         ("We want to replace", "1 c", ""),
         ("get the log", "1 c", "haven't changed: they are still n1, n2 and n3."),
         ("get the log", "2 c 1 c", "haven't changed: they are still n1, n2 and n3."),
-        ("Can n1 commit", "5 c 6 c", "The membership change isn't finished."),
+        ("Can n1 commit", "5 c 6 c", "The membership change isn't committed."),
+        ("n1 adds entry 4", "5 c 6 c", "The membership change isn't finished."),
+        ("get the log", "/ 1 4 5 6 enter", "The membership change isn't committed."),
         ("Can n1 commit", "1 c", "The voters have changed: they are now n4, n5 and n6."),
         ("n1 adds entry 4", "1 c", "The voters have changed: they are now n4, n5 and n6."),
         ("leader of term 2", "5 c", ""),
@@ -305,6 +307,14 @@ def test_a_what_if_ends_with_the_result_of_the_membership_change(caption: str, k
     last = presenter_after("joint-consensus", caption, keys).player.show.beats[-1].reason
 
     assert last.endswith(reason) if reason else not last
+
+
+@pytest.mark.parametrize("keys", ["w", "w > > w > 1 c"])
+def test_a_remark_about_all_nodes_stays_away_from_the_arrows_if_the_logs_are_long(keys: str) -> None:
+    picture = scene_after("bridge-partition", "still leads term 7", keys).after
+    shapes = {it.key: it for it in Drawing(DARK).painting(picture).shapes()}
+
+    assert all(shapes[f"{it} remark"].x > shapes["n2 disc"].x for it in ("n1", "n2", "n3"))
 
 
 def test_the_two_bars_of_a_candidate_name_it_if_it_has_a_rival() -> None:

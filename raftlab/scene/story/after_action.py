@@ -68,8 +68,10 @@ def result_of_change(timeline: Timeline, commits: Commits, action: int) -> str:
     if not during or timeline.header.modified:
         return ""
     old, (new, is_changing) = during[-1], _voters_state(timeline, commits, len(timeline) - 1)
-    if is_changing:
+    if new.outgoing:  # "old+new" is committed, so every later leader continues the change.
         return tr("The membership change isn't finished.")
+    if is_changing:  # The change can still be lost.
+        return tr("The membership change isn't committed.")
     voters = list_or_count(new.voters, NAMED_VOTERS)
     if set(new.voters) == set(old.outgoing or old.voters):
         return tr("The voters haven't changed: they are still {voters}.", voters=voters)

@@ -58,7 +58,7 @@ class NodeFaults:
             texts.append(self._sentence(group, kind, who))
             if kind in RETURNS:
                 loss = next(filter(None, map(self._losses.get, who)), "")
-                remark = (loss or _reads_disk(cluster, len(who))) if kind is e.NodeRestarted else ""
+                remark = (loss or _reads_disk(self.walk, who)) if kind is e.NodeRestarted else ""
             elif text := self._effect_of_stop(group, kind, who):
                 effect = text
             else:
@@ -149,12 +149,21 @@ def _first_start(kind: type[e.Event], who: list[str]) -> str:
     return tr_count("{nodes} starts.", "{nodes} start.", count, nodes=nodes)
 
 
-def _reads_disk(cluster: Cluster, count: int) -> str:
-    """Say what `count` nodes read from their disks when they restart."""
+def _reads_disk(walk: Walk, who: list[str]) -> str:
+    """Say what these nodes read from their disks when they restart."""
+    cluster, count = walk.cluster, len(who)
     if "forget-vote-at-restart" in cluster.off:
         return tr_count(
             "It reads only its term and log from its disk.",
             "Each restarted node reads only its term and log from its disk.",
+            count,
+        )
+    nodes = (cluster.nodes[name] for name in who)
+    is_sure = walk.timeline.header.is_simulation and walk.commits.highest  # A real node can save its commit index.
+    if is_sure and all(it.log.last_index and it.commit_index == 0 for it in nodes):
+        return tr_count(
+            "It reads its term, vote and log from disk, but forgets which entries are committed.",
+            "Each restarted node reads its saved log, but forgets which entries are committed.",
             count,
         )
     return tr_count(
