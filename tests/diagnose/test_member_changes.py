@@ -100,3 +100,39 @@ def test_only_several_rare_tries_show_a_long_timeout(seconds: tuple[int, ...], i
     )
 
     assert ("nobody can write" in diagnosed(tmp_path / "logs").ending) == is_stuck
+
+
+ADDS_B = "0 a voters 10; 1 a leads 2; 10 a voters 10 11"
+ADDS_B_WITHOUT_C = "0 acd voters 10 12 13; 1 a leads 2; 1 cd follows a 2; 10 ad voters 10 11 12 13"
+WAITS = "11 a is-refused b; 14 a gives-up 2; 16 a asks 3; 18 a asks 4; 18 a sends-vote b 4"
+RESTART = "20 a stops; 30 a starts 4; 32 a asks 5; 34 a asks 6; 36 a asks 7"
+SECOND_RESTART = "38 a stops; 40 a starts 7; 42 a asks 8; 44 a asks 9"
+
+
+@pytest.mark.parametrize(
+    ("outage", "seconds", "has_end"),
+    [
+        (f"{ADDS_B}; {RESTART}", 22, False),
+        (f"{ADDS_B}; {RESTART}; {SECOND_RESTART}", 30, False),
+        (f"{ADDS_B}; {RESTART}; 37 a follows b 7; {SECOND_RESTART}", 23, True),
+        (f"{ADDS_B}; {RESTART}; 0.5 a connects b", 22, False),
+        (f"{ADDS_B}; {RESTART}; 19 a connects b", 4, False),
+        (f"{ADDS_B}; {RESTART}; 35 a connects b", 22, False),
+        (f"{ADDS_B}; {RESTART}; 25 b leads 4", 4, False),
+        (f"{ADDS_B}; {RESTART}; 38 a leads 7", 24, True),
+        (f"{ADDS_B}; {RESTART}; 31 a voters 10 12", 4, False),
+        (f"{ADDS_B}; {RESTART.replace('starts 4', 'restores')}", 4, False),
+        (f"0 a restores; {ADDS_B}; {RESTART}", 22, False),
+        (f"{ADDS_B_WITHOUT_C}; {RESTART}; 18 a sends-vote c 4; 18 a sends-vote d 4; 18.5 a hears-yes d 4", 4, False),
+    ],
+)
+def test_the_wait_for_a_new_voter_lasts_over_a_restart_only_if_nothing_else_changes(
+    outage: str, seconds: int, has_end: bool, tmp_path: Path
+) -> None:
+    lines = f"{outage}; {WAITS}".split("; ")
+    write_logs("; ".join(sorted(lines, key=lambda it: float(it.split()[0]))), tmp_path / "logs")
+
+    (found,) = (it for it in diagnosed(tmp_path / "logs").findings if it.kind == "new-voter-missing")
+
+    assert found.to_us - found.from_us == seconds * 1_000_000
+    assert (found.steps[-1].at_us == found.to_us) == has_end

@@ -27,6 +27,7 @@ from tests.own_raft.recordings import by_timer, from_engine, write
 
 KILLED = "a down=true; b down=true; c down=true"
 INSTALLS = "a log=12 first=3 before=2 commit=2"
+FORGETS_TWICE = "a log=11; b log=11; a commit=2; b commit=2; b boot=5 commit=0; b commit=1; b boot=6 commit=0"
 OLD_LOG = "a boot=1 down=false commit=0 log=111 first=1"
 
 
@@ -1506,6 +1507,7 @@ def test_a_trace_has_the_timer_hint_too(path):
         ("b down=true", "a 1 1 b (down, perhaps after the test) 1 1 c 0 0"),
         ("b down=true; a down=true ms=500", "a (down, perhaps after the test) 1 1 b (down) 1 1 c 0 0"),
         ("b boot=5 commit=0", "a 1 1 b 0 (was 1 before a restart) 1 c 0 0"),
+        (FORGETS_TWICE, "a 2 2 b 0 (was 2 before a restart) 2 c 0 0"),
         ("b boot=5 commit=0; b commit=1; c boot=5", "a 1 1 b 1 1 c 0 0"),
         ("c term=1 log=1 commit=1", ""),
         ("c term=1 log=1 commit=1; a log=11", "a 1 2 b 1 1 c 1 1"),
@@ -1519,6 +1521,18 @@ def test_the_last_commit_indexes_are_named_if_they_differ(path, end, commits):
 
     assert "".join(re.findall(r"node last commit index last log index (.*?) A recording", checked)) == commits
     assert " ".join(map(" ".join, ends)) == commits
+
+
+@pytest.mark.parametrize(
+    ("changes", "fact"),
+    [
+        (f"{STORED}; a log=11; b log=11; a commit=1; a commit=2; b commit=1", "a node ever reaches is 2."),
+        (STORED, "raftlab sees no committed entry."),
+        (f"{ELECTED}; b term=3 role=candidate vote=b; c term=2", "raftlab sees no winner in terms 2 to 3."),
+    ],
+)
+def test_the_facts_name_the_highest_commit_index_and_term_and_not_the_last_ones(path, changes, fact):
+    assert fact in said(path, changes)
 
 
 def test_an_answer_without_facts_has_no_table_of_the_last_indexes(path, capsys):
