@@ -61,7 +61,7 @@ def test_an_added_node_that_a_second_forced_start_shuts_out_has_no_old_id() -> N
         ("silent-voter", "nobody can write: n3, n4 and n5 are down", "nobody could write for at least"),
         ("flag-left-on-repaired", "n1 works with other nodes again", "member remove dfcc"),
         ("flag-left-on-repaired", "n3 could not join", "started anyway"),
-        ("added-after-force", "n3 starts as a new node", "n3 restarts"),
+        ("../outages/unpromoted-35", "n3 starts as a new node", "n3 restarts"),
     ],
 )
 def test_the_diagnosis_says_which_nodes_have_returned_and_how(name: str, right: str, wrong: str) -> None:

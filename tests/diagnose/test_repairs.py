@@ -69,9 +69,10 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         ("emptymajority-35", "raftlab found no sign that this trouble has ended", "already repaired"),
         (
             "forcegrown-35",
-            r"A majority is 2 of the 3 voters(?s:.*)n2 \(new ID\)",
-            r"n2\+",
+            "A majority is 2 of the 3 voters(?s:.*)n2 becomes a voter",
+            r"n2\+|new ID",
         ),
+        ("../during-repairs/alone-then-old-data", r"n\d \(new ID\)", r"n\d\+"),
         ("torn-35", "(?s)snapshot restore", "already repaired"),
         ("wipe-34", "client URL", "already repaired"),
         ("wipe-34", "The log files name", "ONE_NODE"),

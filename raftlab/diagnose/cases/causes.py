@@ -49,6 +49,9 @@ def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
         return False  # The request has waited much longer than any heartbeat.
     if effect.is_request and not is_about and _has_recovered(cause, sign.at_us - effect.after_s * SECOND):
         return False
+    again = cause.marks.get("leader_again")
+    if again and sign.has("lost_majority") and sign.at_us > again.at_us and not kind.symptom:
+        return False  # The cluster has had a leader since the crash of all nodes, and this loss has its own cause.
     if effect.is_stop and not (is_named or "stop" in kinds()[cause.kind].steps):
         return False  # The finding of the cause wouldn't mention this stop.
     runs_again = cause.kind in kinds_with("restart") | kinds_with("pause")

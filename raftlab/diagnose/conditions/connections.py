@@ -76,8 +76,8 @@ def _is_near_a_start(case: Case, sign: Sign) -> bool:
         return True  # The node soon answers and refuses a certificate. That refusal is the real finding.
     start = history.first("started", case.node, at_us - REPORT_DELAY, at_us + CLUSTER_START)
     if start and start.at_us > at_us:
-        # The node is new, and hasn't started yet.
-        return start is history.first("line", case.node) and not start.term
+        # The node is new, and hasn't started yet. A slow start can log errors before it is complete.
+        return not (start.term or history.first("line", case.node, end_us=at_us))
     just_started = start and (start.term or at_us < start.at_us + _FIRST_CONNECTIONS)
     # etcd logs "<nil>" while its first health check has no result yet. A JSON line then has no error.
     # A paused node causes that JSON line too, but more than once.

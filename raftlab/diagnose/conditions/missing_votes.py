@@ -116,7 +116,7 @@ def _end_of_silence(case: Case) -> int:
 
     If the node finds a leader again, leave out its last election. After a lost majority, the cluster can need several
     elections when the nodes answer again. So if many elections got no answer at all, leave out all later ones.
-    Also leave out all answers after the restart of a voter that was down.
+    Also leave out all answers after the restart of a voter that was down, or the start of a new voter.
     """
     if not case.is_back:
         return case.end_us + SLACK
@@ -124,7 +124,9 @@ def _end_of_silence(case: Case) -> int:
     if not case.has("lost_majority"):
         return end_us
     downs = case.history.down_at(case.voters, case.start_us)
-    end_us = min([end_us, *(it.end_us for it in downs if it.end_us > case.start_us + ELECTION_TIME)])
+    joins = (it for name in case.voters for it in case.history.all("started", name) if it.has_no_data)
+    starts_us = *(it.end_us for it in downs), *(it.at_us for it in joins)
+    end_us = min([end_us, *(it for it in starts_us if it > case.start_us + ELECTION_TIME)])
     first_answer_us = min((it.at_us for it in _answers(case, end_us)), default=-EVER)
     elections = case.history.all("election", case.node, case.start_us, first_answer_us)
     return elections[-1].at_us - 1 if len(elections[:-1]) >= OFTEN else end_us

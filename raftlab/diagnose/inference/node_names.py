@@ -28,7 +28,7 @@ def with_lasting_names(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
     names: dict[str, str] = {}  # This maps each name in the trace to its name in the diagnosis.
     writers: dict[str, str] = {}  # This maps each file to the node that has last written to it.
     removed = {it.node for it in signs if it.name == "removed-still-running"}
-    restored = {it.node for it in signs if it.restored}
+    started = {it.node for it in signs if it.name == "started"}
     ends, old_removals = [], set()
     for sign in signs:
         is_new = sign.node not in names and sign.name not in NO_PROOF_OF_LIFE
@@ -40,8 +40,8 @@ def with_lasting_names(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
             if before and before != name and names[before] == names.get(name):
                 old_removals.add(sign.position)
             continue
-        # The lines of a failed start before a restore have no ID. So they can already have the restored node's name.
-        starts_with_new_id = (sign.name == "started" or name in restored) and _NEW_ID.fullmatch(name)
+        # A slow start or a failed start logs errors before the ID. These lines can already have the new name.
+        starts_with_new_id = name in started and _NEW_ID.fullmatch(name)
         if name.startswith("unnamed") or (not name and sign.logged.text):
             name = UNNAMED + PurePath(origin.file).name
         elif starts_with_new_id and before and last.get(before, 0) < sign.position:  # The old ID logs nothing more.

@@ -53,8 +53,14 @@ def wipes_with_new_id(signs: list[Sign]) -> list[Sign]:
     """
     known = {it.position for it in signs if it.name == "wiped"}
     refusals = [it for it in signs if it.name == "other-cluster"]
+    restored = {it.node for it in signs if it.restored}  # The old nodes also refuse a node that joins these nodes.
 
     def is_refused(wipe: Sign) -> bool:
         return any(wipe.node in (it.node, it.peer) and 0 <= it.at_us - wipe.at_us < START_TIME for it in refusals)
 
-    return [it for it in wipes(signs) if it.position not in known and it.had_data and is_refused(it)]
+    def was_added(wipe: Sign) -> bool:
+        follows = (it for it in signs if it.name == "follows" and it.node == wipe.node)
+        return any(it.peer in restored and 0 <= it.at_us - wipe.at_us < START_TIME for it in follows)
+
+    new = (it for it in wipes(signs) if it.position not in known and it.had_data)
+    return [it for it in new if is_refused(it) and not was_added(it)]
