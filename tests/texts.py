@@ -43,7 +43,7 @@ DATA = {
     #
     # The diagnosis
     "raftlab/diagnose/playbook/*.yaml": r"[\w-]+\.(headline|together|before|effect|steps\.\w+)"
-    r"|(advice|groups)\.[\w-]+\.(text|if_certain|reason|hint|risk)",
+    r"|(advice|groups)\.[\w-]+\.(text|ends_with|if_certain|reason|hint|risk)",
     #
     # Real systems
     "raftlab/lab/etcd_settings.yaml": r"explained\.[\w-]+\.(meaning|versions)",

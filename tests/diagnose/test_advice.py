@@ -15,7 +15,7 @@ from raftlab.diagnose.advice.commands import filled
 from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.outcome import empty_vote
-from raftlab.diagnose.playbook import Action, kinds, system_of
+from raftlab.diagnose.playbook import Advice, kinds, system_of
 from raftlab.session import open_traces
 from tests.diagnose.test_outages import OUTAGES, diagnosed
 from tests.diagnose.test_short_outages import write_logs
@@ -155,7 +155,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("newips-35", "there is no leader after 5 minutes, rebuild the cluster."),
         ("emptymajority-35", "Do this first: If n3 still runs, stop it at once."),
         ("emptyrepair-35", "2. Keep n2 stopped."),
-        ("forcenew-35", "Restore each node from this snapshot, including n3.\n"),
+        ("forcenew-35", "Restore each node from this snapshot. This includes n3."),
         ("forcenew-35", " snapshot restore FILE "),
         ("swaponefile-35", "are swapped. Then stop both nodes, start each with its own data, and skip all later"),
         ("forcenew-35", "still look healthy.\n  5b. Or, if you choose the old cluster"),
@@ -717,11 +717,12 @@ def test_each_restore_compares_all_nodes_first_and_keeps_the_hash_check() -> Non
             is_alone = "{?was_only_voter}" in action.text or "{?is_damaged_alone}" in action.text
             is_only_file = is_alone and "/member/snap/db " in action.command
             assert ("--skip-hash-check" in action.command) == is_only_file
-            is_chosen = "snapshot save FILE" in action.text or all(it in advice[kind][:place] for it in rule)
+            is_saved = any("snapshot save FILE" in it for it in action.ends_with)
+            is_chosen = is_saved or all(it in advice[kind][:place] for it in rule)
             has_only_backups = is_alone and "{?with_bad_database}" in action.text
             assert "snapshot restore" not in action.command or is_chosen or is_only_file or has_only_backups, kind
 
 
 @pytest.mark.parametrize(("word", "shown"), [("n-1", "n-1"), ("--force", "NODE"), ("a;b", "NODE"), ("$(a)", "NODE")])
 def test_only_a_harmless_word_from_a_log_file_gets_into_a_command(word: str, shown: str) -> None:
-    assert filled(Action("Look at the node.", "ping {node}"), {"node": word}).command == f"ping {shown}"
+    assert filled(Advice("Look at the node.", "ping {node}"), {"node": word}).command == f"ping {shown}"

@@ -9,9 +9,9 @@ from typing import Any, Final
 from msgspec.structs import replace
 
 from raftlab.diagnose.evidence import Evidence
-from raftlab.diagnose.filling import fill, shown_values
+from raftlab.diagnose.filling import fill, first_known, shown_values
 from raftlab.diagnose.finding import Finding
-from raftlab.diagnose.playbook import Action
+from raftlab.diagnose.playbook import Action, Advice
 from raftlab.language import sentences, tr
 
 _NO_ENDPOINTS: Final = re.compile(r"\betcdctl(?: (?!--endpoints)[^\s;&|>]+)+(?= [&|>]|;|$)", re.MULTILINE)
@@ -63,13 +63,14 @@ _EXPLAINED_ONCE: Final = ("CLIENT_URL", "DATA_DIR", "DB", "FILE", "ID", "NAME", 
 """The notes for these placeholders contain no warning, so a finding doesn't repeat them."""
 
 
-def filled(advice: Action, values: dict[str, Any]) -> Action:
+def filled(advice: Advice, values: dict[str, Any]) -> Action:
     """Return the action with its values. Its text is "" if it lacks a value, or if its conditions don't fit."""
     needed = {key: it for key, it in values.items() if f"{{{key}}}" in advice.command}
     # Users copy commands into a shell. So we put a word from a log file into a command only if it is harmless.
     words = {key: it if re.fullmatch(r"(?!-)[\w./:@-]+", str(it)) else key.upper() for key, it in needed.items()}
+    texts = (advice.text, *advice.ends_with) if first_known(advice.text, values) else ()
     return Action(
-        fill(advice.text, values),
+        sentences(*(fill(it, values) for it in texts)),
         fill(advice.command, words),
         fill(advice.reason, values),
         advice.is_fallback,
@@ -82,7 +83,7 @@ def filled(advice: Action, values: dict[str, Any]) -> Action:
         needs_nothing=advice.needs_nothing,
         begins_certain_rebuild=advice.begins_certain_rebuild,
         if_certain=fill(advice.if_certain, values),
-        mentions=shown_values(advice.text, values),
+        mentions=frozenset(value for it in texts for value in shown_values(it, values)),
         placeholder_notes=tuple(fill(it, values) for it in _placeholder_notes(advice, words)),
     )
 
@@ -102,11 +103,15 @@ def _placeholder_notes(advice: Action, words: dict[str, Any]) -> list[str]:
 
 
 def with_placeholder_notes(finding: Finding) -> Finding:
-    """Begin each reason with one line for each placeholder. Explain each simple placeholder only once."""
+    """Begin each reason with one line for each placeholder. Explain each simple placeholder only once.
+
+    The user reads only one of several alternatives, so their notes don't count for other actions.
+    """
     simple, actions, explained = {_PLACEHOLDERS[it] for it in _EXPLAINED_ONCE}, [], set[str]()
-    for action in finding.do_first:
+    for place, action in enumerate(finding.do_first):
         notes = [it for it in action.placeholder_notes if it not in explained]
-        explained |= simple.intersection(notes)
+        if not any(it.is_fallback for it in finding.do_first[place : place + 2]):
+            explained |= simple.intersection(notes)
         reason = "\n".join(filter(None, (*notes, action.reason)))
         actions.append(replace(action, reason=reason, placeholder_notes=()))
     return replace(finding, do_first=tuple(actions))

@@ -29,6 +29,10 @@ def without_repeats(finding: Finding, main: Finding) -> Finding:
     is_repaired = restores and kinds()[main.kind].restore_repairs == finding.kind
     if is_repaired or all(_is_done(main, it) for it in left):
         return replace(finding, do_first=main.do_first)
+    if finding.kind == "restored" and finding.from_us > main.from_us and main.place_of("repeat-writes") is not None:
+        # The main advice lets the user skip its steps if the cluster is healthy. But writes can still be missing.
+        text = tr("If you have skipped the step about `writes.sh` in the main advice, do that step now.")
+        left = [Action(text) if it.purpose == "repeat-writes" else it for it in left]
     can_be_repaired = restores or main.kind in kinds_with("loses-data")
     left = _without_second_rebuild(left, main)
     is_apart = finding.kind == "own-cluster"  # Such a node seems to work, even before its repair.

@@ -143,6 +143,7 @@ class Advice(Action, frozen=True):
     Here, `repair_first`, `starts` and `stops` have the names of values, such as `node` or `voters`.
 
     Attributes:
+        ends_with: These sentences follow `text`. So several actions can share them.
         wipes: The action can destroy data: it deletes or replaces data, or starts a node with an empty directory.
             If the node with the trouble works again, the diagnosis leaves out this action and all actions before it.
         removes_node: The command removes the node with the trouble from the cluster, by its ID.
@@ -151,6 +152,7 @@ class Advice(Action, frozen=True):
         hint: If raftlab can't tell the program, this text replaces `reason`.
     """
 
+    ends_with: tuple[str, ...] = ()
     wipes: bool = False
     removes_node: bool = False
     outlasts_restart: bool = False

@@ -382,7 +382,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
           command: |-
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --after DB --not-in now.db > writes.sh
-          risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
+          risk: &read-the-script "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first."
           reason: |-
             Here, OLD_DIR is a list of old directories, one for each node: `dir1 dir2 dir3`. Include damaged directories, too. Does a node have several old directories? Then first put only its oldest one into the list. Later, replace this directory with the next newer one, and repeat the step.
             Here, DB is the file from which you have restored.
@@ -742,10 +742,13 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       skips_through: restart-watchers
       command: etcdctl alarm disarm
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
-    - text: If several nodes have wrong values, or if you can't replace the bad node, stop the clients. Choose the node with the fewest wrong values, and run `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot.
+    - &restore-snapshot
+      text: If several nodes have wrong values, or if you can't replace the bad node, stop the clients. Choose the node with the fewest wrong values.
+      ends_with:
+        - &save-and-restore Save one snapshot of this node with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot.
       wipes: true
       purpose: new-cluster
-      command: &restore-file |-
+      command: |-
         etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL
@@ -944,13 +947,9 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       command: etcdctl --endpoints=CLIENT_URL snapshot save FILE
       reason: *new-file
     - &restore-forced
-      text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}If you choose {node}'s cluster, make sure that {node} runs and still has your keys. Save one snapshot of {node} with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
-      wipes: true
-      purpose: new-cluster
-      command: |-
-        etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
-          --initial-cluster ALL --initial-cluster-token NEW \
-          --initial-advertise-peer-urls PEER_URL
+      <<: *restore-snapshot
+      text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}If you choose {node}'s cluster, make sure that {node} runs and still has your keys."
+      ends_with: [*save-and-restore, "{?only_one}This includes {node}. Don't use `--force-new-cluster` when you start {node}."]
       risk: "Risk: nobody can write until a majority of the restored nodes runs."
       reason: HOST:PORT is the client address of the chosen cluster. Copy FILE to each node before the restore. Don't use `etcdctl member add` instead of this restore. After `--force-new-cluster`, an added node can lack confirmed keys and still look healthy.
     - text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}{?!earlier_force}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
@@ -963,14 +962,14 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       reason: &join-old-cluster "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed.\nWhen both commands have worked, start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
     - &restore-old-cluster
       <<: *restore-forced
-      text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}{?earlier_force}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. When the old cluster has a leader, save one snapshot of it with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
+      text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}{?earlier_force}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. Wait until a node of the old cluster is the leader."
       risk: "Risk: nobody can write until a majority of the restored nodes runs. If {node} starts again with its current data, the other nodes stop."
       is_fallback: true
       reason: |-
         HOST:PORT is the client address of the old cluster's leader. Copy FILE to each node before the restore.
         Don't use `etcdctl member add` instead of this restore. The old cluster comes from {node}'s start with `--force-new-cluster` at {earlier_force.time}. In such a cluster, an added node can lack confirmed keys and still look healthy. So the snapshot can lack keys, too. The next two steps look for these keys in the old data.
     - <<: *restore-forced
-      text: "{?only_one}{?!old_side}{?!empty}{?old_needs_node}Make sure that {node} runs and still has your keys. Save one snapshot of {node} with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
+      text: "{?only_one}{?!old_side}{?!empty}{?old_needs_node}Make sure that {node} runs and still has your keys."
     - <<: *put-keys
       text: "{?only_one}{?!old_side}{?!empty}You have saved the data of the cluster that you gave up. From this data, copy the keys that the repaired cluster lacks. In the command, this data is OTHER_DATA."
     - text: "{?only_one}{?!old_side}Don't rebuild the cluster from {node}: it started without data at {empty.time}. If {node} is running, stop it. If the other nodes are down, start them with their data."
@@ -990,11 +989,11 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       text: "{?only_one}{?old_side}{?!earlier_force}Remove {node} from the old cluster. Then add {node} again. Don't use `--force-new-cluster` when you start {node}."
     - &restore-with-forced-node
       <<: *restore-old-cluster
-      text: "{?only_one}{?old_side}{?earlier_force}Stop the clients. Save one snapshot of the old cluster with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}. Don't use `--force-new-cluster` when you start {node}."
+      text: "{?only_one}{?old_side}{?earlier_force}Stop the clients. Find the leader of the old cluster."
       risk: "Risk: nobody can write until a majority of the restored nodes runs."
       is_fallback: false
     - <<: *restore-with-forced-node
-      text: "{?only_one}{?!old_side}{?empty}{?earlier_force}Stop the clients. When the other nodes have a leader, save one snapshot of their cluster with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}. Don't use `--force-new-cluster` when you start {node}."
+      text: "{?only_one}{?!old_side}{?empty}{?earlier_force}Stop the clients. Wait until one of the other nodes is the leader."
     - <<: *put-keys
       text: "{?only_one}{?old_side}Your copy of {node}'s data can have keys that the repaired cluster lacks. Copy these keys. In the command, this data is OTHER_DATA."
     - <<: *put-keys
@@ -1002,24 +1001,21 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - <<: *save-other-keys
       text: "{?!only_one}Choose the cluster whose data you want to keep. Save a snapshot of each other cluster. If a cluster doesn't answer, copy its data directories instead."
     - <<: *restore-forced
-      text: "{?!only_one}Save one snapshot of the chosen cluster with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot."
+      text: "{?!only_one}Find a running node of the chosen cluster. If this cluster has a leader, take the leader."
       risk: *other-keys
     - <<: *put-keys
       text: "{?!only_one}Copy the missing keys from the other clusters to the repaired cluster. Do this for one cluster at a time."
-    - <<: *last-writes
+    - &forced-writes
+      <<: *last-writes
       text: "{?!was_alone}`--force-new-cluster` can drop confirmed writes. The steps above don't always bring them back. So repeat the missing writes from the old WAL of every node."
       reason: |-
         Do this step once for each old directory, and begin with the old cluster's data.
         Read the notes that raftlab prints: the script can skip confirmed writes. If two clusters have changed the same key, only your clients know which value is right. For Kubernetes, skip this step: raftlab can't repeat its transactions.
         To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
-    - &check-lost-writes
-      text: "{?works_again}{?!was_alone}{?!earlier_force}Check whether clients have lost writes from around {time} or later. The second command lists such writes. Run it for each data directory and each copy."
-      reason: When {node} formed its own cluster, it had only its own data. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes.
-      command: |-
-        etcdctl --endpoints=CLIENT_URL snapshot save now.db
-        raftlab etcd writes OLD_DIR --not-in now.db
-    - <<: *check-lost-writes
-      text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {earlier_force.time} or later. The second command lists such writes. Run it for each data directory and each copy."
+    - <<: *forced-writes
+      text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {first_forced_time} or later, and repeat those that you need. When {node} formed its own cluster, it had only its own data. `--force-new-cluster` can also drop confirmed writes."
+      wipes: false
+      risk: *read-the-script
     - {<<: *same-hashes, text: "{?!was_alone}After the repair, check that all nodes have the same hash. Stop the clients for this check."}
   certificate-expired:
     - text: Find each expired certificate with the command below, and replace it. Don't restart a running node until you have done this.
@@ -1380,11 +1376,8 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       command: *remove-and-add
       risk: "Risk: until these nodes run again, another failure can stop the cluster."
       reason: *add-one-by-one
-    - text: "{?several}If some nodes have the old keys and others still lack them, choose a node that has them. Save its snapshot with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot."
-      wipes: true
-      purpose: new-cluster
-      command: *restore-file
-      risk: "Risk: nobody can read or write until a majority of the restored nodes runs."
+    - <<: *restore-snapshot
+      text: "{?several}If some nodes have the old keys and others still lack them, choose a node that has them."
     - <<: *put-keys
       text: If no node has the old keys, copy them from a backup. Use your newest backup that has them, such as the backup of the last restore.
     - text: If you have added keys, list the writes since the restore. If the last write of an added key is a `del`, delete this key again. Also check the keys of each transaction.

@@ -98,6 +98,12 @@ class CaseFacts:
         return self._known.time(self._case.start_us)
 
     @property
+    def first_forced_time(self) -> str:
+        """The time of the mark "earlier_force", or else the start of the case."""
+        earlier = self._case.marks.get("earlier_force")
+        return self._known.time(earlier.at_us) if earlier else self.time
+
+    @property
     def end(self) -> str:
         """The end of the case."""
         return self._known.time(self._case.end_us)
