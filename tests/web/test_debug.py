@@ -938,8 +938,14 @@ def test_a_step_that_explains_a_warning_is_the_title_of_the_picture():
     assert texts(reader, "sentence")[0].startswith("n2 refuses n3's certificate")
 
 
-def test_the_line_of_a_node_with_a_new_id_begins_when_it_is_added():
-    reader = dropped(*sorted((OUTAGES / "forcegrown-35").iterdir()))
+def test_the_line_of_a_node_with_a_new_id_begins_when_it_is_added(tmp_path):
+    n1, n2, n3 = sorted((OUTAGES / "forcegrown-35").glob("*.gz"))
+    lines = gzip.decompress(n2.read_bytes()).splitlines(keepends=True)
+    last_start = max(at for at, it in enumerate(lines) if b'"Running: "' in it)
+    (tmp_path / "old.log").write_bytes(b"".join(lines[:last_start]))  # In one file, both IDs would share a row.
+    (tmp_path / "new.log").write_bytes(b"".join(lines[last_start:]))
+
+    reader = dropped(n1, n3, *sorted(tmp_path.iterdir()))
 
     scale = next(it for it in reader.view.walk() if "time-scale" in it.attributes.get("class", ""))
     lines = (re.fullmatch(r"M(\d+) \d+H\d+", it.attributes.get("d", "")) for it in scale.walk())
