@@ -204,7 +204,8 @@ def _findings(recording: Recording, trace: Imported) -> Iterator[Finding]:
         votes = _voters_by_candidate(violation, recording.states) if event.invariant == "Vote Once" else {}
         text, state = shown(violation.text), violation.state
         rule = texts_for(event, state.term, is_leader=state.role is LEADER, log=state.log, events=trace.events)
-        has_cause = bool(event.late_step_down)
+        if has_cause := bool(event.late_step_down):
+            text = sentences(text, tr("But the cause can be an old leader that breaks the rule Step Down."))
         yield Finding(
             event.invariant, position, state.line, text, rule, steps, votes, violation.is_harmless, has_cause,
             event.may_be_unfinished,

@@ -14,13 +14,15 @@ _MISTAKES: Final = (
     "AttributeError", "IndexError", "KeyError", "NameError", "TypeError", "UnboundLocalError", "ZeroDivisionError",
 )  # fmt: skip
 """These exceptions usually show a bug. A test can raise other ones on purpose, such as `AssertionError`."""
-_PYTHON_CALL: Final = re.compile(r'(?m)^  File "(.+)", line (\d+), in ')
+_PYTHON_CALL: Final = re.compile(r'(?m)^  File "(.+)", line (\d+), in (.*)')
 _PYTHON_END: Final = re.compile(r'(?m)^  File ".*\n(?:    .*\n)*(\w+)\b.*\Z')
-_PYTEST_CALL: Final = re.compile(r"(?m)^(.+\.py):(\d+): ")
+_PYTEST_CALL: Final = re.compile(r"(?m)^(.+\.py):(\d+): (?:in (.*))?")
 _PYTEST_END: Final = re.compile(r"(?m)^.+\.py:\d+: ([A-Z]\w+)$")
-"""A call has a file and a line. The end of a traceback has the last call, and the name of the exception."""
+"""A call has a file, a line and often a function. A traceback ends with the last call and the exception's name."""
 _LIBRARY: Final = re.compile(r"/lib(64)?/(python|pypy)[\d.]*t?/|/(site|dist)-packages/|^<|\braftlab_recorder\.py$")
 _RAFT_FILE: Final = re.compile(r"(?i)raft|node|server")
+_NODE_STEP: Final = re.compile(r"_*(handle|on_|receive|tick)")
+"""A function whose name begins like this usually handles a message or a timer."""
 _TEST_FILE: Final = re.compile(r"(?i)(?<![a-z])test|conftest")
 
 
@@ -28,17 +30,20 @@ def python_exception(output: Path) -> Abort | None:
     """Return the last exception in a test's output, with the innermost call in the user's code.
 
     Return None if this call is in a test's own file. There, an exception can be a normal failure:
-    `leaders[0]` raises `IndexError` if there is no leader.
+    `leaders[0]` raises `IndexError` if there is no leader. But an assertion during a node's step counts in each file.
     """
     exception, calls = _last_traceback(last_lines(output, count=_SEARCHED_BYTES, most_bytes=_SEARCHED_BYTES))
-    own = [(Path(file).name, line) for file, line in calls if not _LIBRARY.search(file)]
-    if not own or not (exception in _MISTAKES or _is_callback([file for file, _ in own])):
+    own = [(Path(file).name, line, function) for file, line, function in calls if not _LIBRARY.search(file)]
+    if not own:
         return None
-    file, line = own[-1]
-    return None if _TEST_FILE.search(file) else Abort(f"{file}:{line}", is_in_recorder=False, exception=exception)
+    files, lines, functions = zip(*own, strict=True)
+    is_in_step = exception == "AssertionError" and any(map(_NODE_STEP.match, functions[:-1]))
+    is_mistake = (exception in _MISTAKES or _is_callback(files)) and not _TEST_FILE.search(files[-1])
+    abort = Abort(f"{files[-1]}:{lines[-1]}", is_in_recorder=False, exception=exception)
+    return abort if is_in_step or is_mistake else None
 
 
-def _is_callback(files: list[str]) -> bool:
+def _is_callback(files: tuple[str, ...]) -> bool:
     """Return whether a file calls the Raft, and the Raft calls back. For example, a simulator checks each apply.
 
     Such an exception stops the test in the middle of a step, and not after it has waited for a result.
@@ -47,8 +52,8 @@ def _is_callback(files: list[str]) -> bool:
     return any(it != files[-1] and _RAFT_FILE.search(it) and not _TEST_FILE.search(it) for it in since_first_visit)
 
 
-def _last_traceback(text: str) -> tuple[str, list[tuple[str, str]]]:
-    """Return the name of the last exception or "", and the file and line of each call. The innermost call is last."""
+def _last_traceback(text: str) -> tuple[str, list[tuple[str, str, str]]]:
+    """Return the name of the last exception or "", and each call's file, line and function, the innermost last."""
     traceback = text.rpartition("Traceback (most recent call last):")[2]  # not translated
     if end := _PYTHON_END.search(traceback):
         return end[1], _PYTHON_CALL.findall(traceback)

@@ -113,7 +113,9 @@ def why_not_together(command: list[str]) -> str:
     if not any(_STARTS_PROGRAMS.search(it.read_bytes()) for it in own):
         code = own  # Otherwise a test can start nodes that are written in another language.
     if file := next((it for it in sorted(code) if it.is_file() and _PORTS_OR_FILES.search(it.read_bytes())), None):
-        return tr("{file} seems to open ports or files.", file=file)
+        return tr(
+            "{file} seems to open ports or files, and raftlab can't tell whether your tests use this code.", file=file
+        )
     return "" if code else unknown
 
 

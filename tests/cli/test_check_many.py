@@ -807,6 +807,39 @@ def test_an_assertion_in_a_callback_replaces_the_hint_about_a_follower(files: st
     assert ("`nextIndex`" in text) != stops
 
 
+@pytest.mark.parametrize("file", ["raft.py", "test_raft.py"])
+@pytest.mark.parametrize("call", ['  File "{}", line 9, in {}\n', "{}:9: in {}\n"], ids=["python", "pytest"])
+@pytest.mark.parametrize(
+    ("functions", "exception", "stops"),
+    [
+        ("run handle apply", "AssertionError", True),
+        ("run _on_append_entries apply", "AssertionError", True),
+        ("one_command wait_for_apply", "AssertionError", False),
+        ("handle_request wait", "TimeoutError", False),
+    ],
+)
+def test_an_assertion_during_a_step_replaces_the_hint_about_a_follower(file, call, functions, exception, stops) -> None:
+    Path("run").write_text(recording(f"{STORED}; a commit=1; c term=1"))
+    end = exception if "File" in call else f"{file}:9: {exception}"
+    Path("output").write_text("".join(call.format(file, it) for it in functions.split()) + end)
+
+    text = raftlab("check -- sh -c", 'cp run "$RAFTLAB"; cat output; false').stdout
+
+    assert (f"The test stops with `{exception}` at {file}:9." in text) == stops
+    assert ("`nextIndex`" in text) != stops
+
+
+@pytest.mark.parametrize("exception", ["AssertionError", "IndexError"])
+def test_the_traceback_of_an_assertion_does_not_come_before_a_broken_rule(exception: str) -> None:
+    Path("run").write_text(recording(DOUBLE_VOTE))
+    Path("output").write_text(f"raft.py:5: in handle\nraft.py:9: {exception}")
+
+    text = raftlab("check -- sh -c", 'cp run "$RAFTLAB"; cat output; false').stdout
+
+    assert text.index(f"stops with `{exception}`") < text.index("votes twice")
+    assert ("in handle" in text) == (exception == "IndexError")
+
+
 @pytest.mark.sample
 @pytest.mark.parametrize(
     ("file", "command", "is_named"),
@@ -1185,7 +1218,8 @@ def test_code_in_another_language_counts_only_if_the_tests_start_programs(progra
     Path(file).write_text(code)
     Path(other).write_text("localhost")
 
-    assert why_not_together([program]) == (f"{other} seems to open ports or files." if counts else "")
+    reason = f"{other} seems to open ports or files, and raftlab can't tell whether your tests use this code."
+    assert why_not_together([program]) == (reason if counts else "")
 
 
 def test_a_run_with_many_needless_elections_comes_before_advice_about_the_end_of_a_run() -> None:

@@ -46,7 +46,13 @@ def test_check_shows_both_votes(path):
     text, (document,) = run("check", path), json.loads(run("check", path, "--format", "json").stdout)
 
     assert text.exit_code == 1
-    for part in ("a votes twice in term 1.", "run.jsonl:4", "run.jsonl:6", "second vote.\n\nLook", "raftlab debug"):
+    for part in (
+        "a votes twice in term 1.",
+        "run.jsonl:4",
+        "run.jsonl:6",
+        "second vote (for b).\n\nLook",
+        "raftlab debug",
+    ):
         assert part in text.stdout
     assert "Each row shows the votes for one candidate in term 1:" in text.stdout
     assert document["broken"] == [
@@ -86,7 +92,7 @@ def test_a_low_terminal_gets_no_picture_of_the_votes(path, lines, has_bars, caps
 
     print_answer(check(path), with_facts=False)
 
-    assert ("must not give this second vote" in capsys.readouterr().out) == has_bars
+    assert ("must not give its second vote" in capsys.readouterr().out) == has_bars
 
 
 def test_check_names_the_later_rules_and_quotes_the_loss_of_data(path):
@@ -473,7 +479,7 @@ def test_a_candidate_without_its_own_vote_is_not_a_missing_line(path):
         ),
         (f"{SECOND}; c log=1; b commit=1", ["Own Term", "This time the commit is safe"], "too early"),
         (f"{ELECTED}; c term=3 role=candidate vote=c", ["the start of an election", "Start the recorder"], "Look at"),
-        (f"{ELECTED}; c term=1 vote=a unsaved=true", ["c has not saved its change"], "AppendEntries|yet"),
+        (f"{ELECTED}; c term=1 vote=a unsaved=true", ["c has not saved its vote in term 1"], "AppendEntries|yet"),
         (f"{ELECTED}; a log=1 unsaved=true; b log=1; a commit=1", ["no majority has saved it"], "counts"),
         (f"{ELECTED}; b log=1; a", ["in the next line from a (line 8), its log doesn't have"], "has sent"),
     ],
@@ -942,8 +948,8 @@ def test_an_older_entry_at_a_wrong_index_is_the_first_broken_rule(path, changes)
     path.write_text(recording(f"{SECOND}; a log=11; a term=2 role=follower vote=none; {third}; {changes}"))
 
     headlines = {
-        "a": "a stores a command at index 3, but leader b has it at index 2.",
-        "c": "c already has a command at index 2, and stores it again at index 3.",
+        "a": "a stores `x` at index 3, but leader b has it at index 2.",
+        "c": "c already has `x` at index 2, and stores it again at index 3.",
     }
     assert check(path).first.text == headlines[changes[0]]
 
@@ -1245,7 +1251,7 @@ def test_a_command_that_is_stored_twice_is_shown_at_both_indexes(path):
     text = said(path, f"{SECOND}; c log=1; c log=11 commit=1; {later}")
     moments = Moments(open_traces([str(path)]).timeline)
 
-    assert "c already has a command at index 1, and stores it again at index 2." in text
+    assert "c already has `x` at index 1, and stores it again at index 2." in text
     assert [(it.node, moments.scene(it.event, "").after.lit) for it in check(path).first.steps] == [("c", 1), ("c", 2)]
 
 
@@ -1262,7 +1268,7 @@ def test_a_leader_that_steps_down_late_is_the_first_advice(path, tmp_path):
         recording(f"{SECOND}; b log=12; c log=12; b commit=2; a term=3 vote=none; a log=13")
     )
 
-    assert text.index("a is still the leader") < text.index("This is a bug if") < text.index("answers AppendEntries")
+    assert text.index("a is still the leader") < text.index("If a sends entries") < text.index("answers AppendEntries")
     assert "the bug is elsewhere. Look at the code that answers AppendEntries." in text
     assert "\n\nIf that code is correct" in run("check", path).stdout
     assert "The rule Step Down" in run("check", path, tmp_path / "clear").stdout
@@ -1486,7 +1492,8 @@ def test_check_and_diagnose_both_begin_with_a_late_step_down_even_after_an_impor
 
     for command in (("check", path), ("diagnose", path), ("diagnose", trace)):
         text = " ".join(run(*command).stdout.split())
-        assert re.search(r"handles a higher term.*a is still the leader.*answers AppendEntries", text), command
+        assert re.search(r"handles a higher term.*a is still the leader.*Step Down.*answers AppendEntries", text)
+    assert "Step Down" in check(path).first.text
 
 
 def test_the_timer_hint_asks_for_heartbeats_without_entries(path):

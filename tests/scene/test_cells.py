@@ -192,6 +192,7 @@ def test_candidates_in_neighbouring_rows_share_one_count() -> None:
     [
         (["1 of 5 votes", "2 of 5 votes"], "n2: 2 of 5 votes"),
         (["reaches 1 of 5 nodes", "reaches 2 of 5 nodes"], "n2 reaches 2 of 5"),
+        (["1 of 5 voted for n1", "2 of 5 voted for n2"], "n1: 1 vote   n2: 2 votes"),
         (["", "1 of 5 votes"], "1 of 5 votes"),
     ],
 )

@@ -303,7 +303,7 @@ def _explain(shown: Run, groups: dict[str, list[Run]], offers_page: bool) -> Non
     is_only_recording = not shown.result and sum(map(len, groups.values())) == 1
     if shown.abort and shown.abort.place:
         say(shown.abort.sentence(), "")
-    if shown.abort and shown.first:
+    if shown.abort and shown.first and shown.abort.exception != "AssertionError":  # An assertion only shows an effect.
         print_failure(shown)
         say(*wrapped(tr("This run also breaks a rule. One bug can cause both problems.")), "")
     if shown.waits_for_lock and not shown.first:  # A deadlock also stops elections and commits, so it comes first.

@@ -125,7 +125,8 @@ def _print_votes(finding: Finding, size: int) -> None:
         places.append(["", styled("  " + tr_as("votes", "for {candidate}", candidate=candidate), bold=True), ""])
         for parts in zip(*places, strict=True):
             say_styled("  " + " ".join(parts).rstrip())
-    say_styled(styled("  " + tr("{voter} must not give this second vote.", voter=voter), fg=RED, bold=True))
+    text = tr("{voter} must not give its second vote (for {candidate}).", voter=voter, candidate=[*finding.votes][-1])
+    say_styled(styled("  " + text, fg=RED, bold=True))
     say()
 
 

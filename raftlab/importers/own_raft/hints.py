@@ -221,7 +221,8 @@ def late_step_down(state: State, recording: Recording) -> str:
     if leader := next((it for it in senders if it.steps_down), None):
         text = stored(
             "At {place}, {node} is still the leader, although it has moved to term {term}. "
-            "This is a bug if {node} can send entries before it steps down."
+            "If {node} sends entries before it steps down, it breaks the rule Step Down. "
+            "Its request then has term {term}, so even a correct follower can accept these entries."
         )
         return leader.fill_in(text, place=recording.place(leader))
     return ""

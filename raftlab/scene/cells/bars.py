@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.quorum import majority
 from raftlab.core.widths import cells
-from raftlab.language import tr
+from raftlab.language import tr, tr_count
 from raftlab.scene.cells.canvas import BOLD
 from raftlab.scene.cells.palette import DIM, hue
 from raftlab.scene.cells.places import MARGIN
@@ -136,13 +136,21 @@ def ballot(canvas: Canvas, x: int, y: int, width: int, name: str, term: int, pal
 def _label(bars: list[Bar], nearest: int, width: int) -> str:
     """Return one label for bars that are too close together to have a label each.
 
-    If their counts differ, the label has the count of `bars[nearest]` and the name of its node.
+    For the votes in a user's trace, the label names each candidate: "n1: 1 vote   n2: 0 votes".
+    For other bars with different counts, the label has the count of `bars[nearest]` and the name of its node.
     If `_SHARED_LABELS` has no text for this kind of count, return the normal label of that bar.
     """
     labels = [it.shown_label for it in bars]
     if len(labels) == 1 or not all(labels):
         return labels[-1]
     bar, label = bars[nearest], labels[nearest]
+    if labels == [share_of(len(it.counted), len(it.voters), "voted", node=it.node) for it in bars]:
+        counts = (
+            tr_count("{node}: {count} vote", "{node}: {count} votes", len(it.counted), node=short_name(it.node))
+            for it in bars
+        )
+        shared = "   ".join(counts)
+        return shared if cells(shared) <= width else label
     count, total = len(bar.counted), len(bar.voters)
     for kind, (each, named) in _SHARED_LABELS.items():
         if label == share_of(count, total, kind):

@@ -49,8 +49,7 @@ class Disks:
             return  # Many implementations save snapshots in code that doesn't call the recorder.
         if state.role is LEADER and state.added and state.term == old.term:
             return  # A leader is allowed to send unsaved entries (dissertation 10.2.1). See `check_commit`.
-        evidence = stored("Here, {node} has not saved its change. It must save before it tells other nodes about it.")
-        self._found.add("Saved Before Seen", _unsaved_change(state), proof(state, "unsaved", evidence))
+        self._found.add("Saved Before Seen", _unsaved_change(state), _not_saved(state))
 
     def check_commit(self, state: State) -> None:
         """Check that a leader doesn't count its own unsaved copy of an entry as part of a majority."""
@@ -195,6 +194,17 @@ def _has_voted(state: State) -> Proof:
     if state.vote == state.node:
         text = stored("{node} has voted for itself in term {term}.")
     return proof(state.since_vote(), "vote", text)
+
+
+def _not_saved(state: State) -> Proof:
+    """Return the proof of an unsaved change. If only the vote or only the log has changed, name this change."""
+    old = state.previous
+    text = stored("Here, {node} has an unsaved change. It must save each change before it tells other nodes about it.")
+    if state.has_new_vote and state.log is old.log:
+        text = stored("Here, {node} has not saved its vote in term {term}. It must save before it sends a message.")
+    elif state.log is not old.log and not state.has_new_vote and state.term == old.term:
+        text = stored("Here, {node} has not saved its changed log. It must save before it answers.")
+    return proof(state, "unsaved", text)
 
 
 def _unsaved_change(state: State) -> str:

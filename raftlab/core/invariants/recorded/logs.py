@@ -304,14 +304,14 @@ class Logs:
         right, owner, leads = original.entry, original.state, list[Proof]()
         if state.previous.log.entry(right.index) == right == state.log.entry(right.index):
             owner = state.since(right)
-            text = stored("{node} already has a command at index {original}, and stores it again at index {index}.")
+            text = stored("{node} already has `{text}` at index {original}, and stores it again at index {index}.")
         else:
             if (elected := self._elections.leaders.get(state.term)) and elected.log.entry(right.index) == right:
                 owner = elected.since(right)
                 if owner is not elected:
                     leads.append(_leads_and_has(elected, right))
-            text = stored("{node} stores a command at index {index}, but leader {leader} has it at index {original}.")
-        text = state.fill_in(text, index=entry.index, original=right.index, leader=leader)
+            text = stored("{node} stores `{text}` at index {index}, but leader {leader} has it at index {original}.")
+        text = state.fill_in(text, index=entry.index, original=right.index, leader=leader, text=entry.text)
         proofs = _stores_command(owner, right), *leads, _stores_command(state, entry)
         self._found.add("Same Index", text, *proofs, needs=needs, index=entry.index)
 
