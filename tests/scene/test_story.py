@@ -84,7 +84,7 @@ def test_a_second_candidate_has_not_got_the_request_of_the_first_one() -> None:
     lane.move_to(500_000)
 
     second = next(it for it in tell(lane.timeline, "first steps").beats if "also asks" in it.sentence)
-    assert second.reason == "Its election timer has run out. n2 doesn't know about n3's new election yet."
+    assert second.reason == "Its election timer has run out. n3 started a new election, but n2 doesn't know yet."
 
 
 def test_an_author_can_replace_words_and_add_moments() -> None:

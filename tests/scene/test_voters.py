@@ -38,7 +38,7 @@ def test_the_story_follows_the_list_of_each_node(actions: str, expected: str) ->
     [
         ("stories/lost-change", "n1 stores a new list of voters", "n5 can't vote"),
         ("stories/late-change", "n1 stores a new list of voters", "n1 removes"),
-        ("stories/undone-change", "n1 deletes entry 2 with its list of voters", "n1 removes"),
+        ("stories/undone-change", "n1 deletes entry 2 (a list of voters)", "n1 removes"),
         ("stories/crashed-node-asked", "n3 isn't running", "knows no leader"),
         ("stories/only-voter-reads", "n1 answers", "asks the others whether"),
         ("stories/catch-up-given-up", "n1 cancels", "n4 is a voter"),

@@ -56,7 +56,7 @@ def test_the_two_rules_about_membership_changes_are_alternatives() -> None:
     single, joint = (it.rule for name, it in parts().items() if "members" in name)
 
     assert single.startswith("One safe way")
-    assert joint.startswith("To replace several voters")
+    assert joint.startswith("To replace voters in one change")
 
 
 def test_the_notes_of_the_short_lecture_do_not_offer_a_shorter_lecture() -> None:

@@ -1601,7 +1601,7 @@ def test_a_clicker_reaches_the_extra_scenes_after_a_jump_to_the_last_slide() -> 
 
 def test_captions_name_the_old_list_and_a_candidate_without_old_votes() -> None:
     assert after(12, 1, "3 c").reason.startswith("n1 and n2 still use the old list")
-    assert after(12, 1, "3 c > > >").sentence == "In its election, n4 has no vote from an old voter."
+    assert after(12, 1, "3 c > > >").sentence == "n4 started an election, but has no vote from an old voter."
 
 
 @pytest.mark.parametrize("scene", [11, 12])

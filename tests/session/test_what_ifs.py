@@ -544,7 +544,7 @@ def test_the_labels_of_removed_nodes_do_not_blink_before_the_leader_steps_down()
             "joint-consensus",
             "No. Only 1 of 3",
             "4 / enter w > > > > >",
-            "n3 also needs a majority of the new voters. n2 isn't one of them.",
+            "n3 needs a majority of each list. The new list doesn't include n2.",
         ),
         (
             "joint-consensus",

@@ -28,9 +28,9 @@ _SPLIT: Final = {
     "new": tr("Each candidate has votes from {yes} of {total} new voters. That is too few."),
 }
 """These sentences describe a split vote. In joint consensus, the key says in which list the votes are too few."""
-_ALSO_NEEDS: Final = {
-    "old": tr("{node} also needs a majority of the old voters."),
-    "new": tr("{node} also needs a majority of the new voters."),
+_NOT_IN_LIST: Final = {
+    "old": tr("{node} needs a majority of each list. The old list doesn't include {voters}."),
+    "new": tr("{node} needs a majority of each list. The new list doesn't include {voters}."),
 }
 _LOST: Final = {
     "": (tr("{node} has only {yes} of {total} votes."), tr("It needs {need} votes.")),
@@ -45,8 +45,8 @@ _LOST: Final = {
 }
 """This has a sentence and a reason for a lost election. The keys are those of `_SPLIT`."""
 _NO_VOTE: Final = {
-    "old": tr("In its election, {node} has no vote from an old voter."),
-    "new": tr("In its election, {node} has no vote from a new voter."),
+    "old": tr("{node} started an election, but has no vote from an old voter."),
+    "new": tr("{node} started an election, but has no vote from a new voter."),
 }
 _NAMED_RIVALS: Final = 2
 """A caption has room for the voters of this many candidates."""
@@ -163,9 +163,7 @@ def _votes_from_other_list(group: list[Election]) -> str:
     for it in [one for one in group if len(one.yes) > 1][:_NAMED_RIVALS]:
         voters, title = it.yes[1:], weakest(it.config, it.yes)[2]
         if title and set(voters).isdisjoint(dict(groups(it.config))[title]):
-            nodes = list_or_count(voters)
-            others = tr_count("{nodes} isn't one of them.", "{nodes} aren't among them.", len(voters), nodes=nodes)
-            return sentences(_ALSO_NEEDS[title].format(node=it.node), others)
+            return _NOT_IN_LIST[title].format(node=it.node, voters=list_or_count(voters))
     return ""
 
 

@@ -94,7 +94,8 @@ def _unheard_rival(timeline: Timeline, election: Election, rivals: list[Election
         return ""
     for it in messages_on_their_way(timeline.state(election.position)):
         if isinstance(it.message, RequestVote) and (it.to, it.message.term) == (election.node, election.term):
-            return tr("{node} doesn't know about {rival}'s new election yet.", rival=it.node, node=election.node)
+            text = tr("{rival} started a new election, but {node} doesn't know yet.")
+            return text.format(rival=it.node, node=election.node)
     return ""
 
 

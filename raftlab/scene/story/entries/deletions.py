@@ -125,7 +125,7 @@ def _name_of(lost: list[Entry], count: int, first_index: int) -> str:
     if not lost:
         return tr("all entries from entry {from_index} on", from_index=first_index)
     if lost[0].kind == "config":
-        return tr("entry {index} with its list of voters", index=lost[0].index)
+        return tr("entry {index} (a list of voters)", index=lost[0].index)
     return tr("{count} entries", count=count) if len(lost) > NAMED_ENTRIES else listed(distinct_names(lost))
 
 
