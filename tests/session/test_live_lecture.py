@@ -19,8 +19,9 @@ from raftlab.scene.drawing.deleted import draw_deleted
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.drawing.messages import is_trail
 from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
+from raftlab.scene.measure import width_of
 from raftlab.scene.picture import YES
-from raftlab.scene.shapes import Box, Path, Text, between
+from raftlab.scene.shapes import Box, Circle, Path, Text, between
 from raftlab.scene.show import Show
 from raftlab.scene.stage import Stage
 from raftlab.scene.story import recite, tell
@@ -1784,3 +1785,30 @@ def test_no_vote_for_n5_disappears_after_the_question_about_term_4() -> None:
         press(it, "n")
 
     assert votes == sorted(votes)
+
+
+def test_a_clock_does_not_touch_the_remark_beside_its_node() -> None:
+    frame = LectureDrawing(DARK).frame(LectureScreen(after(3, 9, "1 / w 1 c > > > 1 r")))
+    shapes = {it.key: it for it in (*frame.still, *frame.moving)}
+    remark, clock = shapes["n1 remark"], shapes["n1 timer face"]
+
+    assert isinstance(remark, Text)
+    assert isinstance(clock, Circle)
+    assert remark.x + width_of(remark.text, remark.size) < clock.x - clock.radius
+
+
+def test_a_wide_message_does_not_cover_its_senders_name() -> None:
+    it = at_step([*parts().values()][2], 0)
+    while "AppendEntries" not in scene_of(it).reason:
+        it.player.next()
+        it.player.tick(1)
+    gaps = []
+    while it.player.moving:
+        it.player.tick(100)
+        frame = LectureDrawing(DARK).frame(it.view())
+        shapes = {one.key: one for one in (*frame.still, *frame.moving)}
+        label = next((one for one in shapes.values() if isinstance(one, Text) and one.text == "AppendEntries"), None)
+        if label and isinstance(name := shapes["n1 name"], Text):
+            gaps.append(label.x - width_of(label.text, label.size, mono=True) / 2 - name.x)
+
+    assert min(gaps) > 50

@@ -86,7 +86,7 @@ def draw_remark(layout: Layout, row: Row, y: float) -> list[Shape]:
     if row.role == "follower" and not prefers_below and _size_in_two_lines(row.remark, room) < _SMALLEST_REMARK:
         if not _is_free_at_left(layout, row, y):
             return []
-        x, room = _room_at_left(layout)
+        x, room = _room_at_left(layout, row)
     lines = [row.remark] if size_to_fit(row.remark, 36, room) >= 30 else two_lines(row.remark)
     size = min(size_to_fit(it, 36 if len(lines) == 1 or layout.has_wide_entries else 30, room) for it in lines)
     is_tight = (size < _SMALLEST_REMARK and row.snapshot) or (size < 30 and prefers_below)
@@ -115,9 +115,9 @@ def _room_after_log(layout: Layout, row: Row) -> tuple[float, float]:
     return x, inside if is_lit and _size_in_two_lines(row.remark, inside) >= 24 else max(1, right - x)
 
 
-def _room_at_left(layout: Layout) -> tuple[float, float]:
+def _room_at_left(layout: Layout, row: Row) -> tuple[float, float]:
     """Return the x and the width for a remark at the left of a follower."""
-    end = layout.places.follower_x - layout.radius - 16
+    end = layout.places.follower_x - layout.radius - (36 if row.timer else 16)  # A clock sticks out of its node.
     width = min(220, end - 16)
     return end - width, width
 

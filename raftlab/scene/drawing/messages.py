@@ -158,6 +158,8 @@ def _place(layout: Layout, flying: Flying, way: Curve, half_width: float) -> tup
     x, y = point_on(way, flying.progress * (0.6 if stops_early else 1))
     if flight.is_lost and way.start_x < way.end_x:  # The sender must stay visible.
         return max(x, way.start_x + half_width), y
+    if places.leader_x < way.start_x < way.end_x:  # A wide message must not cover its sender's name.
+        x = max(x, places.leader_x + layout.radius + half_width)
     if way.in_x < way.end_x:  # The node and an arrow's head must stay visible.
         x = min(x, way.end_x + places.message_gap - (40 if flight.stays else 12) - half_width)
     if not flight.is_paired or way.start_x == way.end_x:
