@@ -875,6 +875,22 @@ async def test_a_short_transaction_with_a_lease_shows_that_it_had_a_condition(si
         assert picture_on(app).count("✓lock=alice") + picture_on(app).count("if lock") == 3
 
 
+@pytest.mark.parametrize("size", [SMALL, WIDE])
+async def test_a_transaction_whose_condition_was_true_has_a_tick(size: tuple[int, int]) -> None:
+    async with showing(lambda: screen_at("uses", 5), size) as (app, pilot):
+        await pilot.press("enter", "n")
+
+        assert len(re.findall("✓( if lock|lock=alice)", picture_on(app))) == 3
+
+
+async def test_the_title_of_a_second_bar_does_not_run_into_the_label_of_a_voter() -> None:
+    async with showing(lambda: screen_at("joint-consensus", 2), SMALL) as (app, pilot):
+        await pilot.press("2", "enter", "n")
+
+        assert "  n2: old voter" in picture_on(app)
+        assert "majority" in picture_on(app)
+
+
 @pytest.mark.parametrize(("down", "up"), [("down down down", "up up up"), ("pagedown pagedown", "pageup")])
 async def test_a_long_table_scrolls_to_its_last_row_and_back(
     monkeypatch: pytest.MonkeyPatch, down: str, up: str

@@ -5,6 +5,8 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
+from msgspec.structs import replace
+
 from raftlab.core.quorum import majority
 from raftlab.core.widths import cells
 from raftlab.language import tr, tr_count
@@ -34,7 +36,10 @@ def paint_bars(painting: Painting) -> None:
     room = 5 if painting.places.high else 3  # A bar needs these lines, with its title and its label.
     ys = [_wanted_y(painting, it) for it in bars]
     for at in range(1, len(bars)):  # The two bars of one node need a label each. Other bars can touch.
-        ys[at] = max(ys[at], ys[at - 1] + (room if bars[at].node == bars[at - 1].node else room - 2))
+        is_second = bars[at].node == bars[at - 1].node
+        ys[at] = max(ys[at], ys[at - 1] + (room if is_second else room - 2))
+        if is_second and not painting.places.high and bars[at].title == bars[at - 1].title:
+            bars[at] = replace(bars[at], title="")  # The repeated title would run into a voter's label.
     too_low = max([0, *(y - painting.places.bottom for y in ys)])
     ys = [y - too_low for y in ys]
     starts = [at for at in range(len(bars)) if at == 0 or ys[at] - ys[at - 1] >= room - 1]

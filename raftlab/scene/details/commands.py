@@ -156,7 +156,8 @@ def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
             whole = tick + cell.command.rpartition(" then ")[2]  # not translated
             effects = (whole, whole.replace(" @", "@")) if tick else (whole,)  # The tick can take the space's place.
             text += "…"  # Otherwise the key would seem to have no lease.
-        return replace(cell, text=cut(tick + text, _LONGEST_LABEL), effects=effects)
+        command = f"{tick} {cell.command}" if tick else cell.command
+        return replace(cell, text=cut(tick + text, _LONGEST_LABEL), command=command, effects=effects)
 
     return _with_labels(act, timeline, labelled)
 
