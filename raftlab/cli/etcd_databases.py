@@ -13,7 +13,7 @@ from raftlab.cli.output import progress_bar, say, say_note, table
 from raftlab.core.errors import RaftlabError
 from raftlab.language import listed, sentences, tr, tr_count
 lazy from raftlab.importers.etcd.database import Change, Keys, database_in, read_changes, read_keys
-lazy from raftlab.importers.etcd.database_gaps import Gap, differences, gaps_of, newest, unknown_changes
+lazy from raftlab.importers.etcd.database_gaps import Gap, by_transaction, differences, gaps_of, newest, unknown_changes
 lazy from raftlab.importers.etcd.wal.requests import shown as printable
 lazy from raftlab.importers.etcd.wal.writes import change_command
 
@@ -116,20 +116,15 @@ def print_missing_keys(other: Path, now: Path, undo: bool) -> None:
 
     Without `--undo`, raftlab leaves out keys that clients have deleted or changed since FILE. After a `compact`, it
     can't recognize all deleted keys, so read the list first. Some commands begin with `#`, so they don't run. Such a
-    command would change a key that the snapshot has, or add a key that had a lease.
+    command would change a key that the snapshot has, or add a key that had a lease. In a missing transaction, all
+    commands begin with `#`, or none.
     """
     cluster, file = read_keys(database_in(now)), database_in(other)
     theirs = read_keys(file)
     different = differences(cluster, theirs)
     wanted = different if undo else unknown_changes(cluster, theirs)
     changes = read_changes(file, wanted)
-    doubts = 0
-    for change in changes:
-        command = change_command(change.key, change.value)
-        doubt = _doubt(change, cluster) if command else tr("This key is too long for a command, or has a zero byte.")
-        doubts += bool(doubt)
-        say("# " + " = ".join(printable(it) for it in (change.key, change.value) if it is not None))
-        say(*([f"# {it}" for it in (doubt, command) if it] if doubt else [command]))
+    doubts = sum(_print_group(it, cluster) for it in by_transaction(changes, cluster, theirs))
     added = len(changes) - doubts
     say_note(tr("keys to add: {added}. Keys that need your decision: {comments}", added=added, comments=doubts))
     if added and (undo or cluster.compacted > theirs.revision):
@@ -148,8 +143,28 @@ def print_missing_keys(other: Path, now: Path, undo: bool) -> None:
         say_note(text)
 
 
+def _print_group(changes: list[Change], cluster: Keys) -> int:
+    """Print the commands for these changes. If one can do harm, all are comments. Return the number of comments."""
+    doubts = [_doubt(it, cluster) for it in changes]
+    if any(doubts) and len(changes) > 1:
+        text = tr(
+            "The next {count} keys belong to one transaction, or to transactions that share keys. "
+            "Run all their commands, or none.",
+            count=len(changes),
+        )
+        say(f"# {text}")
+        doubts = [it or tr("Alone, this command would repeat only a part of a transaction.") for it in doubts]
+    for change, doubt in zip(changes, doubts, strict=True):
+        command = change_command(change.key, change.value)
+        say("# " + " = ".join(printable(it) for it in (change.key, change.value) if it is not None))
+        say(*([f"# {it}" for it in (doubt, command) if it] if doubt else [command]))
+    return sum(map(bool, doubts))
+
+
 def _doubt(change: Change, cluster: Keys) -> str:
-    """Return why the command for this change can do harm, or ""."""
+    """Return why the command for this change is missing or can do harm, or ""."""
+    if not change_command(change.key, None):
+        return tr("This key is too long for a command, or has a zero byte.")
     if change.value is None:
         return tr("In the other data, this key is deleted. To delete it in the cluster, remove the next `#`.")
     if cluster.value_hash(change.key) is not None:

@@ -17,8 +17,8 @@ from tests.importers.wals import Writer, octets
 
 def write_database(folder: Path, changes: str) -> None:
     keys, facts = {}, {}
-    for revision, change in map(str.split, filter(None, changes.split(","))):
-        place, (key, _, value) = struct.pack(">Q", int(revision)) + b"_" + bytes(8), change.encode().partition(b"=")
+    for at, (revision, change) in enumerate(map(str.split, filter(None, changes.split(",")))):
+        place, (key, _, value) = struct.pack(">QcQ", int(revision), b"_", at), change.encode().partition(b"=")
         if change == "compact":
             facts[b"scheduledCompactRev"] = place
         elif change == "bump":
@@ -149,6 +149,32 @@ def test_a_deleted_key_is_named_but_returns_only_with_undo(options, commands, tm
     assert ("left out 2 keys" in " ".join(result.stderr.split())) == (not options)
     assert ("can bring back" in " ".join(result.stderr.split())) == bool(options)
     assert ("# etcdctl put -- y 1" in result.stdout) == bool(options)
+
+
+@pytest.mark.parametrize(
+    ("old", "now", "options", "expected"),
+    [
+        ("2 x=1, 3 x=2, 3 y=2, 4 z=1", "2 x=1", [], "next 2 keys, # x, # y, z"),
+        ("2 x=1, 3 y=2, 3 x", "2 x=1", [], "next 2 keys, # y, # x"),
+        ("2 x=1, 3 x=2, 3 y=2, 4 z=1, 5 x=3", "2 x=1", [], "next 2 keys, # y, # x, z"),
+        ("2 x=1, 3 y=1, 3 z=1, 4 x=2, 4 y=2", "2 x=1", [], "next 3 keys, # z, # x, # y"),
+        ("2 x=1, 3 y=1, 3 z=1, 4 x=2", "2 x=1", [], "y, z, # x"),
+        ("2 x=1, 3 x=2, 3 y=2", "2 x=1, 3 w=1, 4 x=2", [], "y"),
+        ("2 x=1, 3 y=1, 4 x, 4 y, 5 y=2", "2 x=1", [], "# x, y"),
+        ("2 x=1, 2 y=1", "2 x=1, 2 y=1, 3 x=2, 4 y", ["--undo"], "# x, y"),
+    ],
+    ids=["overwrites", "deletes", "changed-again", "two-transactions", "only-new-keys", "cluster-has-the-rest",
+         "deleted-range", "cluster-had-the-transaction"],
+)  # fmt: skip
+def test_the_commands_repeat_a_whole_transaction_or_nothing_of_it(old, now, options, expected, tmp_path: Path) -> None:
+    write_database(tmp_path / "old", old)
+    write_database(tmp_path / "now", now)
+
+    result = CliRunner().invoke(main, ["etcd", "keys", f"{tmp_path}/old", "--not-in", f"{tmp_path}/now", *options])
+
+    found = re.findall(r"(next \d keys)|(# )?etcdctl \w+ -- (\w)", result.stdout)
+    assert ", ".join(map("".join, found)) == expected
+    assert f"Keys that need your decision: {expected.count('#')}" in result.stderr
 
 
 def test_after_compact_the_commands_can_bring_a_deleted_key_back(tmp_path: Path) -> None:

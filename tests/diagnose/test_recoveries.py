@@ -155,6 +155,7 @@ REBUILD = "copy each node's data.*one node at a time.*etcd databases.*--skip-has
     [
         ("leader-behind", "n1 had revision 41.*n3 had only 31.*etcd databases", "new-keys.db` has"),
         ("forced-behind", "choose the old cluster, stop.*keys.sh", "in Base64"),
+        ("forced-behind", "Copy their data directories.*etcd databases dir1 dir2.*keys OTHER_DATA", "highest revision"),
         ("stale-survivor", REBUILD, "--force-new-cluster|`member/snap` of"),
         ("two-databases", "`fatal error: fault` … `go.etcd.io/bbolt`", "in bolt"),
         ("two-databases", "copy each node's data.*`member/snap` of", "nobody could write for at least"),

@@ -391,7 +391,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
         - &last-writes
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, repeat the writes that only the old WALs have."
-          risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first. If you left a change out of `keys.sh`, delete this change from `writes.sh`, too."
+          risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first. If you deleted an unwanted change from `keys.sh`, delete it from `writes.sh`, too. But a `#` in `keys.sh` is no reason to delete a change: it can be a confirmed write."
           command: |-
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
@@ -971,7 +971,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - <<: *restore-forced
       text: "{?only_one}{?!old_side}{?!empty}{?old_needs_node}Make sure that {node} runs and still has your keys."
     - <<: *put-keys
-      text: "{?only_one}{?!old_side}{?!empty}You have saved the data of the cluster that you gave up. From this data, copy the keys that the repaired cluster lacks. In the command, this data is OTHER_DATA."
+      text: "{?only_one}{?!old_side}{?!empty}You have saved the data of the cluster that you gave up. From this data, copy the keys that the repaired cluster lacks. In the command, this data is OTHER_DATA. If you have copied several directories, take the newest one. To find it, run `raftlab etcd databases dir1 dir2` with all copies."
     - text: "{?only_one}{?!old_side}Don't rebuild the cluster from {node}: it started without data at {empty.time}. If {node} is running, stop it. If the other nodes are down, start them with their data."
       reason: "If {node}'s earlier data still exists, keep a copy of it. Perhaps it has changes that the other nodes don't have."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."

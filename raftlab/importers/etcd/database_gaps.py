@@ -6,10 +6,11 @@ and two clusters count their revisions separately.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from raftlab.importers.etcd.database import Keys, Version
+from raftlab.importers.etcd.database import Change, Keys, Version
 
 
 class Gap(NamedTuple):
@@ -33,6 +34,28 @@ def differences(own: Keys, theirs: Keys) -> dict[bytes, Version]:
 def unknown_changes(own: Keys, theirs: Keys) -> dict[bytes, Version]:
     """Return the `differences` that `own` doesn't remember."""
     return {key: it for key, it in differences(own, theirs).items() if (key, it) not in own.history}
+
+
+def by_transaction(changes: Sequence[Change], own: Keys, theirs: Keys) -> list[list[Change]]:
+    """Return the changes in groups. Keys are in one group if a transaction that `own` lacks has changed them together.
+
+    All changes of a transaction have one revision. Older changes count, too: a client can have changed one key again.
+    """
+    unknown = theirs.history - own.history
+    # Deletions alone don't prove a transaction: they can come from a range or a lease.
+    with_put = {it.revision for _, it in unknown if it.value_hash is not None}
+    linked = {it.key: [it.key] for it in changes}
+    first_keys: dict[int, bytes] = {}
+    for key, (revision, _) in unknown:
+        if key in linked and revision in with_put:
+            small, large = sorted((linked[key], linked[first_keys.setdefault(revision, key)]), key=len)
+            if small is not large:
+                large += small
+                linked.update(dict.fromkeys(small, large))
+    groups: dict[bytes, list[Change]] = {}
+    for change in changes:
+        groups.setdefault(linked[change.key][0], []).append(change)
+    return [*groups.values()]
 
 
 def gaps_of(file: Path, databases: dict[Path, Keys]) -> list[Gap]:
