@@ -123,8 +123,8 @@ def _check_change(word: str, changed: Parameters, typed: str) -> None:
             shortest=span(changed.election_timeout_min_us),
             interval=span(changed.heartbeat_interval_us),
         )
-        if bare := re.fullmatch(r"(\d(?:\.\d+)?)-([\d.]+)", typed.replace(" ", "")):
-            problem = sentences(problem, tr("For seconds, type {times}.", times=f"{bare[1]}s-{bare[2]}s"))
+        if re.fullmatch(r"\d(\.\d+)?-[\d.]+", typed.replace(" ", "")):
+            problem = sentences(problem, tr("Without a unit such as s, a number means milliseconds."))
         raise CommandError(problem)
     if wrong := conflicts(changed):
         raise CommandError(wrong[0][1])

@@ -28,6 +28,7 @@ from raftlab.tui.lesson_keys import (
     LESSON_KEYS,
     SAVINGS,
     SHORT_LABELS,
+    STOPPED,
     first_keys,
     is_crowded,
     is_possible,
@@ -204,6 +205,8 @@ class LearnScreen(Acting):
         if self.show.is_playing:
             self.action_do("enter")
             self._pause_at_result()
+        elif self.controls.has_failed:
+            self.refused(STOPPED)
         elif not self._keep_reading():
             self.action_do("enter")
 

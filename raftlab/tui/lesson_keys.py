@@ -26,11 +26,13 @@ _MOST_IN_NARROW_LINE: Final = 2
 """Below `_WIDE` columns, the keys of more commands would leave no room for the keys in `SAVINGS`."""
 SHORT_LABELS: Final = {
     tr("check my answer"): tr_as("key", "check"),
+    tr("check (only one try)"): tr("check (one try)"),
     tr("show the solution"): tr_as("key", "solution"),
     tr("jump by seconds"): tr_as("key", "jump"),
 }
 SAVINGS: Final = ("do('back')", "do('space')", "quit")
 """If the last line is too long, it leaves out the keys of these actions, in this order. `?` still lists them."""
+STOPPED: Final = tr("The simulation has stopped. If you want to try something else, press `t`.")
 _ENTER: Final = shown("enter", "enter", tr("go on"))
 _SPACE: Final = shown("space", "do('space')", tr_as("key", "play"), tr("pause, or let time run"))
 
@@ -112,7 +114,7 @@ def why_refused(screen: LearnScreen, key: str | None) -> str:
     if name is None or not screen.play.step.is_task:
         return ""
     if screen.play.verdict is not None:
-        return tr("The simulation has stopped. If you want to try something else, press `t`.")
+        return STOPPED
     if screen.controls.on_board or is_possible(screen, "open_menu" if CLUSTER_KEYS[name].menu else "ask_for", (name,)):
         return ""
     return tr("This task doesn't use `{key}`.", key=key)
@@ -156,7 +158,7 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
     if screen.has_unread_text:
         return tr("read on")
     if screen.controls.enter_words == tr("retry"):
-        return None  # `t` does the same, and the lessons' texts name this key.
+        return None  # In the terminal, only `t` starts a task again. The lessons' texts name this key.
     # If the answer needs another number, the step accepts a space after the typed text.
     needs_another = screen.controls.asks and play.step.type_key(screen.controls.typed, " ").endswith(" ")
     return tr("next number") if needs_another else screen.controls.enter_words

@@ -1676,7 +1676,7 @@ def test_a_screen_for_one_picture_shows_each_moment_in_both_clusters() -> None:
         fronts.add((lesson.front, lesson.players[lesson.front].scene().sentence[:8]))
         lesson.skip()
 
-    assert fronts >= {(cluster, it) for cluster in (0, 1) for it in ("Both lea", "After 20")}
+    assert fronts >= {(cluster, it) for cluster in (0, 1) for it in ("Both lea", "20 ms la")}
 
 
 def test_the_two_numbers_of_a_paxos_node_have_headings() -> None:

@@ -137,8 +137,8 @@ async def test_a_command_can_be_typed_in_full_width_letters() -> None:
 
 @pytest.mark.parametrize(
     ("text", "end"),
-    [("4-6", "For seconds, type 4s-6s."), ("4ms-6ms", "the leader works."), ("20-90", "the leader works.")],
+    [("4-6", "a number means milliseconds."), ("4ms-6ms", "the leader works."), ("20-90", "the leader works.")],
 )
-def test_a_short_timeout_without_a_unit_gets_advice_about_seconds(text: str, end: str) -> None:
+def test_a_short_timeout_without_a_unit_gets_a_note_about_units(text: str, end: str) -> None:
     with pytest.raises(CommandError, match=f"{end}$"):
         parameter_change(Parameters(), "election-timeout", text)

@@ -634,7 +634,7 @@ async def test_a_race_ends_with_the_title_of_the_visible_cluster() -> None:
 
         title = str(app.screen.query_one("#cluster1").border_title)
         assert title == "Four nodes (press tab to see: Three nodes)"
-        assert "After 20 ms, this leader still waits." in picture_on(app)
+        assert "20 ms later, this leader still waits." in picture_on(app)
 
 
 def test_the_cursor_goes_back_to_the_start_only_after_a_solved_search() -> None:

@@ -193,6 +193,27 @@ async def test_after_the_end_of_a_try_a_key_says_how_to_act_again() -> None:
         assert "The simulation has stopped." in words_in(app, "#text")
 
 
+async def test_after_a_failed_try_enter_keeps_the_verdict_and_names_the_key_for_a_retry() -> None:
+    screen = screen_at("odd-node-sizing", 3)
+    async with showing(lambda: screen) as (app, pilot):
+        await pilot.press("slash", "1", "enter")
+        screen.show.finish()
+        screen.pause.end()
+        await pilot.press("enter")
+
+        assert screen.controls.has_failed
+        assert "The simulation has stopped." in words_in(app, "#text")
+
+
+@pytest.mark.parametrize("size", [SMALL, (140, 45)])
+@pytest.mark.parametrize(("number", "has_one_try"), [(6, False), (11, True)])
+async def test_the_last_line_says_if_a_question_has_only_one_try(
+    number: int, has_one_try: bool, size: tuple[int, int]
+) -> None:
+    async with showing(lambda: screen_at("elections", number), size) as (app, _):
+        assert ("one try" in words_in(app, "#keys")) == has_one_try
+
+
 async def test_a_key_that_the_task_does_not_allow_gets_an_answer() -> None:
     async with showing(lambda: screen_at("partition-recovery", 4)) as (app, pilot):
         await pilot.press("e")

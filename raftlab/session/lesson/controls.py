@@ -160,7 +160,8 @@ class LessonControls:
             return tr("next lesson") if self.following else tr("leave the lesson")
         if play.step.plays_by_itself:
             return tr_as("a story", "watch")
-        return tr("retry") if play.step.is_task else tr("check my answer")
+        check = tr("check (only one try)") if play.step.is_prediction else tr("check my answer")
+        return tr("retry") if play.step.is_task else check
 
     @property
     def goal(self) -> str:
@@ -192,7 +193,10 @@ class LessonControls:
         if not self.show.learners_turn:
             return ""
         if self.show.stops_early:
-            return tr("It is still your turn. Time goes on only when you act or press `space`.")
+            return tr(
+                "It is still your turn. Time usually runs after an action. "
+                "Now it waits: without another action, your try can fail. Act, or press `space` to watch."
+            )
         return self.wanted_test or tr("It is your turn. The simulation waits until you act or press `space`.")
 
     @property
