@@ -57,9 +57,19 @@ def _leader_of(past: Past, name: str | None) -> tuple[int | None, str | None]:
 
 
 def _failed_election(past: Past, name: str | None, since: int) -> list[Reason]:
-    """Find the last election that the node started after the position `since`. The node didn't win it."""
+    """Find the last election that the node started after the position `since`. The node didn't win it.
+
+    If the node has learned a higher term since then, also find this event. It explains why the term jumps.
+    """
     tried = past.last(e.BecameCandidate, e.BecamePreCandidate, node=name, since=since)
-    return if_found(tried, tr("{name} did not get a majority", name=name))
+    if tried is None:
+        return []
+    term = past.timeline.state(tried).nodes[str(name)].current_term or 0
+    raised = past.last(e.BecameFollower, node=name, since=tried, where=lambda it: 0 < term < (it.term or 0))
+    return [
+        Reason(tried, tr("{name} did not get a majority", name=name), ends=True),
+        *if_found(raised, tr("as a result, {name} needed an even higher term for its next election", name=name)),
+    ]
 
 
 def _why_leader_silent(past: Past, leader: str, name: str | None, learned: int, heard: int) -> list[Reason]:
