@@ -62,6 +62,8 @@ class Table(Struct, frozen=True):
             names = [tr(it) for it in self.names]
         elif self.kind == "clients":  # The same name in two rows would look like two clients.
             names = ["" if it in names[:row] else it for row, it in enumerate(names)]
+        elif self.kind == "values":  # The row continues with "n1: 2".
+            names = [tr("{key} on", key=it) for it in self.names]
         elif self.kind == "sessions":  # The table of the clients has a row with the client's name.
             names = [tr("last applied request of {client}", client=it) for it in names]
         elif self.kind == "remembers" and not heading:

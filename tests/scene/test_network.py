@@ -10,9 +10,10 @@ from raftlab.documents.scenario import read_scenario
 from raftlab.scene.acts.director import Act
 from raftlab.scene.colours import DARK
 from raftlab.scene.details.links import with_network, with_working_links
+from raftlab.scene.drawing.bars import draw_bars
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.drawing.network import draw_network
-from raftlab.scene.picture import Picture, Row
+from raftlab.scene.picture import Bar, Picture, Row
 from raftlab.scene.shapes import Box, Circle, Text
 from raftlab.scene.shapes import Path as Line
 from raftlab.scene.show import Show
@@ -180,3 +181,22 @@ def test_a_link_does_not_look_repaired_when_its_nodes_change_rows() -> None:
 
     assert act.end.on_map != act.start.on_map
     assert not act.end.repaired
+
+
+def test_the_nodes_keep_their_places_on_the_map_when_the_rows_move() -> None:
+    def places(*names: str) -> dict[str, tuple[float, float]]:
+        picture = Picture(tuple(map(Row, names)), on_map=(("n3", "n5"), ("n4", "n5")))
+        return {it.key: (it.x, it.y) for it in draw_network(Drawing(DARK).painting(picture)) if isinstance(it, Circle)}
+
+    assert places("n1", "n3", "n4", "n5", "n2") == places("n1", "n2", "n3", "n4", "n5") != {}
+
+
+def test_the_bar_of_the_reached_nodes_names_its_node() -> None:
+    names = ("n1", "n2", "n3")
+    picture = Picture(
+        (Row("n1", "leader"), Row("n2"), Row("n3")), (Bar("n1", names, names, 1, "reaches 3 of 3 nodes"),)
+    )
+
+    shapes = draw_bars(Drawing(DARK).painting(picture))
+
+    assert "n1: reaches 3 of 3 nodes" in [it.text for it in shapes if isinstance(it, Text)]

@@ -47,10 +47,10 @@ def words(show: LessonShow) -> str:
 @pytest.mark.parametrize(
     ("tables", "actions", "expected"),
     [
-        ("values: [x]", "{crash: n3}, {propose: x=1}", "x n1: 1 n2: 1 n3: down"),
+        ("values: [x]", "{crash: n3}, {propose: x=1}", "x on n1: 1 n2: 1 n3: down"),
         ("timers: [n1, n2, n9]", "{wait: 198ms}, {crash: n2}", "time left n1: no timer n2: down n9: none"),
         ("timers: [n2]", "{pause: n2}", "time left n2: paused"),
-        ("values: [x]", "{crash: n3}", "x n1: none n2: none n3: down"),
+        ("values: [x]", "{crash: n3}", "x on n1: none n2: none n3: down"),
         ("disks: [n1, n2]", "{disk: {node: n2, fsync: 20ms}}", "disks n1: 0 ms n2: 20 ms"),
         ("round-trips: [n1, n2 in Rome]", "{wait: 1ms}", "round trips n1: leader n2: 20 ms"),
         ("keys: [x]", "{propose: lease grant L 2s}, {propose: x=1 @L}", "x = 1 lease L: 1.8 s left"),

@@ -15,7 +15,7 @@ from raftlab.scene.drawing import label_keys
 from raftlab.scene.drawing.layout import SMALLEST, Layout
 from raftlab.scene.drawing.parts import draw_ballot, draw_label, inner_edges
 from raftlab.scene.measure import size_to_fit, width_of
-from raftlab.scene.reach import is_share_of_votes
+from raftlab.scene.reach import is_share_of_votes, share_of
 from raftlab.scene.shapes import DASHED, Box, Circle, Path, Shape, Text, faded, moved
 from raftlab.scene.short_names import short_name
 
@@ -88,8 +88,9 @@ def _bars_at_left(layout: Layout) -> list[Shape]:
     for rank, place in enumerate(order):
         bar = bars[place]
         has_votes = bar.has_votes or is_share_of_votes(bar.label, len(bar.counted), len(bar.voters))
-        if layout.has_rivals and has_votes and bar.label and len(bars) > 1:
-            # A label between two bars could belong to either of them, so name the node.
+        is_reach = bar.label == share_of(len(bar.counted), len(bar.voters), "reaches")
+        if is_reach or (layout.has_rivals and has_votes and bar.label and len(bars) > 1):
+            # The label could seem to be about the node in the caption, or about the next bar. So name the node.
             bar = replace(bar, label=tr("{node}: {quotation}", node=bar.node, quotation=bar.label))
         above = middles[order[rank - 1]] if rank else -inf
         title = bar.title if middles[place] - above >= 250 and not is_tight else ""

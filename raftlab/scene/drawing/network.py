@@ -51,7 +51,7 @@ def draw_network(layout: Layout) -> list[Shape]:
 def draw_map(layout: Layout, height: float = _HEIGHT) -> list[Shape]:
     """Draw the nodes in a ring, with a line for each working link. The map's upper left corner is at (0, 0)."""
     picture, theme = layout.picture, layout.theme
-    ring = _ring(tuple(layout.rows), picture.on_map)
+    ring = _ring(tuple(sorted(layout.rows)), picture.on_map)
     turn = 0 if len(ring) % 2 else 0.5  # The ring is flat, so two nodes above each other would touch.
     angles = {name: tau * (number - turn) / len(ring) for number, name in enumerate(ring)}
     high, low = max(map(cos, angles.values())), min(map(cos, angles.values()))
@@ -89,7 +89,7 @@ def _ring(names: tuple[str, ...], links: tuple[tuple[str, str], ...]) -> tuple[s
         return sum(a < c < b < d for (a, b), (c, d) in combinations(ends, 2))
 
     if len(names) == 3:  # These links never cross, so each node can keep its place.
-        left, top, right = sorted(names)
+        left, top, right = names
         return top, right, left
     first = max(reversed(names), key=lambda name: sum(name in it for it in links))
     return min(((first, *it) for it in permutations(name for name in names if name != first)), key=crossings)
