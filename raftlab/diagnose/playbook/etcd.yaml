@@ -1445,7 +1445,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       text: "{?!has_pre_vote}Turn on PreVote on all nodes. Each node needs a new flag in its settings, and then a restart."
       purpose: once
       command: --pre-vote=true
-      reason: This flag exists in etcd 3.4 and newer. With PreVote, a node raises its term only if a majority would vote for it. So a slow or cut-off node can't disturb a working leader.
+      reason: "PreVote seems to be off, because {node}'s log lines show no pre-vote request during this trouble. This flag exists in etcd 3.4 and newer. With PreVote, a node raises its term only if a majority would vote for it. So a slow or cut-off node can't disturb a working leader."
       risk: >-
         Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running.
         Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election.
@@ -1457,7 +1457,9 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
   log-behind:
     - reach-newer-logs
     - why-behind
-    - {<<: *pre-vote, text: "{?raised_nodes}{?!has_pre_vote}Plan a time to turn on PreVote on all nodes. Each node needs a new flag in its settings, and then a restart."}
+    - <<: *pre-vote
+      text: "{?raised_nodes}{?!has_pre_vote}Plan a time to turn on PreVote on all nodes. Each node needs a new flag in its settings, and then a restart."
+      reason: This flag exists in etcd 3.4 and newer. With PreVote, a node raises its term only if a majority would vote for it. So a slow or cut-off node can't disturb a working leader.
   rolling-restart:
     - text: "If you want etcd {version}, install it on {unchanged}, too."
       reason: The cluster uses only the features of the oldest etcd version among its nodes.

@@ -1454,7 +1454,7 @@ returning-node:
     - "{?was_cut_off}{node} lost contact with the leader and started elections. Then {node} returned and made the leader step down."
     - "{?lease_refusal}{node} started elections although the cluster had a leader. {node}'s higher term made the leader step down."
     - "{node} had a higher term and made the leader step down."
-  effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role as the leader at {first.time}."]
+  effect: ["At {first.time}, leader {first} stepped down. Nobody could write for {leaderless}.", "{first} lost its role as the leader at {first.time}."]
   steps:
     first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     vote_request:
