@@ -58,7 +58,7 @@ def legend(browser: Browser, lesson: Lesson | None = None) -> Element:
         tr(
             "A **filled** entry is committed in the cluster. A follower learns about the commit later, and "
             "then it applies the entry. An entry with a **dashed** border isn't committed yet, "
-            "or we haven't seen its commit. An extra **frame** marks the entries that the caption is about."
+            "or this run hasn't shown its commit. An extra **frame** marks the entries that the caption is about."
         ): (_FIRST, replace(_SECOND, state="waiting")),
         tr("A node with a **ring** but no crown is a candidate. It asks the other nodes for their votes."): (
             Row("n2", "candidate", term=2),

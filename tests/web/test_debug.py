@@ -2193,3 +2193,23 @@ def test_advice_that_needs_raftlab_in_a_terminal_says_how_to_install_it(action, 
     before, after = _advice(Action("First."), action, Action("Last.", command=action.command)).text.split("Last.")
 
     assert (before.count("pipx install ."), after.count("pipx install .")) == (has_note, 0)
+
+
+def test_only_the_example_says_that_it_is_an_example():
+    (note,) = texts(Reader("#/debug/example"), "dropped")
+
+    assert "This example is from a real etcd cluster." in note
+    assert not texts(Reader("#/debug/figure-8"), "dropped")
+
+
+def test_the_example_says_why_prevote_seems_to_be_off():
+    assert "n1's log lines show no pre-vote request" in Reader("#/debug/example").view.text
+
+
+def test_the_causes_of_a_win_explain_a_jump_of_the_term():
+    reader = Reader("#/debug/example")
+
+    reader.use("n2 leads term 8.")
+
+    assert re.search(r"election in term 4.*n2 becomes a follower in term 7.*in term 8", "".join(texts(reader, "cause")))
+    assert "A small line below an event says why this event matters." in reader.view.text

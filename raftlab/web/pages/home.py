@@ -32,7 +32,8 @@ _MOST_WITHOUT_CLICK: Final = 20
 """If the visitor doesn't click, the cluster pauses after this many commands. That saves the battery."""
 _WORDS: Final = tr(
     "A crown marks the **leader**. An **entry** is one change to the data, such as `x=1`. "
-    "A dashed entry isn't final yet. A filled entry is **committed**: it is safe for ever. "
+    "A dashed entry isn't final yet. "
+    "A filled entry is **committed**: it survives if fewer than half of the nodes break. "
     "A node's row of entries is its **log**. "
     "The other nodes **confirm** each entry: “I have it.” The counter shows how many nodes have confirmed. "
     "The leader counts itself, too."

@@ -27,7 +27,7 @@ class BreakpointsPanel:
     def view(self) -> Child:
         node = example_node(self._cursor.run.nodes)
         hint = tr("Type a condition, such as `no leader`, `term > 2` or `{node}.leads`.", node=node)
-        hint = sentences(hint, tr("If a condition stays true, raftlab stops only when it becomes true."))
+        once = tr("`term > 2` can be true for many events in a row. raftlab stops only at the first of them.")
         items = tag("ul.items", map(self._item, self._breakpoints.all))
         is_off = not self._breakpoints.enabled
         runs = (
@@ -36,7 +36,7 @@ class BreakpointsPanel:
         )
         return (
             tag("div.tools", self._field.view(), button(tr("Add"), self._add)),
-            tag("div.scrolls.short", tag("p.muted", marked(hint)), items),
+            tag("div.scrolls.short", tag("p.muted", marked(sentences(hint, once))), items),
             tag("div.row", runs),
         )
 

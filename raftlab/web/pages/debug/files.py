@@ -57,6 +57,12 @@ class _Drop(NamedTuple):
     left_out: tuple[str, ...] = ()
 
 
+def _example_note() -> Element:
+    # In the election of term 3, the logs of n2 and n3 end at entry 28. So no majority had these entries.
+    note = tr("This example is from a real etcd cluster. n1 deletes entries 29 to 34, but they were never committed.")
+    return tag("p.dropped", note, " ", tag("a", tr("Lesson 22 explains this outage."), href="#/learn/a-real-outage"))
+
+
 class Debug(Page):
     """Shows a run. While no run is open, it shows a request for files, the progress, or an error."""
 
@@ -83,7 +89,7 @@ class Debug(Page):
         actions = tag("nav", drop, add, chooser("label", tr("Open other files"), self.take_files))
         top = header(chips(*self._names.values()), tag("span.muted", self._run.about), actions)
         main = tag("main", self._run.view(), id="run", data_has_files=not self._name)
-        return tag("div.debug", top, self._drop_note(), main)
+        return tag("div.debug", top, _example_note() if self._name == notices.EXAMPLE else self._drop_note(), main)
 
     def address(self) -> str:
         return f"#/debug/{self._name}".rstrip("/")
