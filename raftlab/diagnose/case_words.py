@@ -93,7 +93,7 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
         first, headline=_headline(kinds()[first.kind].together, values), effect=effect,
         nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
         steps=(*steps[: MOST_STEPS - len(example)], *example), main=steps[0].event, last_when=steps[-1].when,
-        do_first=for_all_nodes(first, nodes, groups[0][-1].node), named_times=(), leaderless_us=(),
+        do_first=for_all_nodes(found, nodes, groups[0][-1].node), named_times=(), leaderless_us=(),
         cases_us=tuple(pair for it in found for pair in it.cases_us),
         in_headline=shown_values(kinds()[first.kind].together, values),
     )  # fmt: skip

@@ -143,6 +143,7 @@ class Stops(Struct):
     """Nodes have stopped, or can't start."""
 
     down_first: list[str] = []  # The stops of these voters cost the majority.
+    down_but_observer: list[str] = []  # This is `down_first` without the running node that notices the last stop.
     down_later: list[str] = []  # These voters stop when the majority is already lost.
     down_earlier: list[str] = []  # These voters were already down when the others ended together.
     down: list[str] = []  # These voters were down when somebody removed the node.

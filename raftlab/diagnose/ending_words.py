@@ -115,7 +115,19 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
     changes = leader_changes_in_shutdown(known.history)
     leader = fill(texts.LAST_LEADER, values | {"is_first": not state, "changes": changes})
     doubt = _doubt_about_majority(known, values) if writes == WRITES_UNKNOWN else ""
-    return sentences(state, leader, later_win if leader else "", doubt), writes
+    return sentences(state, *_silent_old_voters(known, down), leader, later_win if leader else "", doubt), writes
+
+
+def _silent_old_voters(known: Evidence, down: list[str]) -> list[str]:
+    """Return a sentence for each voter whose lines end before `--force-new-cluster` removes it, and show no stop."""
+    history = known.history
+    if not (forced := history.last("forced-new-cluster")):
+        return []
+    removed = history.gone(forced.at_us).intersection(history.voters(forced.node, forced.at_us - 1), history.files)
+    ends_us = {it: max(history.last_us[it], *history.line_times_us(it), 0) for it in sorted(removed.difference(down))}
+    text = tr("The log lines of {node} end at {time}, so raftlab can't tell whether {node} still runs.")
+    silent = (it for it in ends_us if ends_us[it] < forced.at_us and not history.final_stop(it))
+    return [fill(text, {"node": it, "time": known.time(ends_us[it])}) for it in silent]
 
 
 def _separate_clusters(known: Evidence) -> str:

@@ -206,6 +206,7 @@ class Evidence:
         up = self.voters.difference(self.ending.down, (it.node for it in self.outcomes if self.is_shut_out(it)))
         up -= self.waiting_for_snapshot()
         new_ids = {it for node in self.history.gone() for it in self.unused_new_ids(node)}
+        new_ids |= {it.membership.unused_id for it in self.outcomes}.intersection(self.ending.unreached)
         up -= new_ids - self.unused_voters().keys()  # The `unused_voters` have their own warning.
         has_extra_learner = self.has_learners() and not self.lacks_promotion()
         return None if self.has_reserve(up) or has_extra_learner or self.has_alarm() else up

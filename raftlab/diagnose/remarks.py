@@ -224,7 +224,7 @@ def _missing_voters(known: Evidence) -> str:
 def address_remarks(known: Evidence) -> str:
     """Return the address of each node that has neither a name nor a log file, so the user can find its machine."""
     urls, text = known.timeline.header.peer_urls, tr("The cluster expects {node} at `{url}`.")
-    unnamed = (it for it in known.surely_missing() if is_etcd_id(it) and it in urls)
+    unnamed = (it for it in known.missing if is_etcd_id(it) and it in urls)
     return sentences(*(fill(text, {"node": it, "url": urls[it]}) for it in unnamed))
 
 
@@ -241,9 +241,21 @@ def alias_remark(known: Evidence, findings: Sequence[Finding]) -> str:
     """Return a warning if the advice has an ID that can belong to the node of one of the files."""
     doubtful = (it for it in known.missing if is_etcd_id(it) and it not in known.surely_missing())
     ids = [it for it in doubtful if any(it in action.mentions for main in findings[:1] for action in main.do_first)]
-    nodes = sorted(set(known.history.files) - known.voters)
+    nodes = [it for it in known.history.files if it not in known.voters and not _has_logged_its_id(known, it)]
     names = {key: tr_as("list", " or ").join(map(node_words, it)) for key, it in (("ids", ids), ("nodes", nodes))}
-    return fill(tr("Perhaps {ids} is the ID of {nodes}."), names)
+    # A start that fails at its port logs no peer URL. Only this error lets the user compare the two addresses.
+    errors = (it for node in nodes if ids for it in known.history.all("already-running", node))
+    ports = {it.node: it.logged.address for it in errors if "peer listener" in it.logged.text}  # not translated
+    text = tr("{node} tried to listen for other nodes at `{address}`.")
+    tries = (fill(text, {"node": node, "address": it}) for node, it in ports.items())
+    return sentences(fill(tr("Perhaps {ids} is the ID of {nodes}."), names), *tries)
+
+
+def _has_logged_its_id(known: Evidence, node: str) -> bool:
+    """Return whether the node's last start shows its ID. A start that fails early shows none."""
+    start = known.history.last("started", node)
+    later = known.history.all("line", node, start.at_us + 1) if start else ()
+    return bool(start and start.id) and not any(it.name in ("flags", "already-running") for it in later)
 
 
 def zone_remark(known: Evidence, positions: Sequence[int]) -> str:

@@ -70,7 +70,7 @@ def test_a_finding_names_new_flags_but_no_secret(error: str, tmp_path: Path) -> 
         for it in ("--auto-tls=true", "--max-txn-ops=5", "=http://y`. Before, the value was `http://x`", "(a.log:4)")
     )
     assert "secret" not in text
-    assert "whether this change at" in text.partition("Do this first:")[2].partition(" 2. ")[0]
+    assert "whether the change at" in text.partition("Do this first:")[2].partition(" 2. ")[0]
 
 
 MOVES = "5 c warns data dir = x; 9 c warns data dir = y"
@@ -86,7 +86,7 @@ PLAIN = "20 a gets-error c HTTP response to HTTPS"
 @pytest.mark.parametrize(
     ("outage", "words", "is_said"),
     [
-        (f"{MOVES}; 10 {DAMAGED}", "a mistake: c restarts with `--data-dir=y`", True),
+        (f"{MOVES}; 10 {DAMAGED}", 'a mistake. This is the change: "c restarts with `--data-dir=y`', True),
         (f"{MOVES}; 10 c {EMPTY}", "found no data", False),
         (f"{MOVES}; 10 c {EMPTY}", "undo the change of `--data-dir`", True),
         (f"{MOVES}; 10 b {EMPTY}", "b found no data", True),

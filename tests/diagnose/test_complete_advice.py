@@ -44,7 +44,7 @@ def test_a_step_names_a_file_only_if_this_step_or_an_earlier_one_makes_it(folder
         ("forced-in-a-pair", "n3 could not join", "Ask your team"),
         ("forced-in-a-pair", "Earlier, from about 13:37:40 on, nobody could write", "From about 13:37:40.*too few"),
         ("../outages/forceback-35", "Somebody added n3 to the cluster again", "Somebody removed n3"),
-        ("forced-twice-old-side-leads", "2  09:54:41  n1 starts with", "Somebody adds n3"),
+        ("forced-twice-old-side-leads", "2  09:54:41  n1 restarts, and still has", "Somebody adds n3"),
         ("second-voter-never-starts", "09:49:31. At 09:50:03, it still had no leader", "could not reach a majority"),
         ("forced-twice-then-restored", "lost writes from around 11:23:03", "from around 11:23:24"),
         ("second-voter-starts-late", "29.5 s", "12.5 s"),

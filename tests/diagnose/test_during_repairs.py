@@ -145,7 +145,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("new-databases-never-restored", "first: If n4 and n5 are still down", "first: Before you add a node"),
         ("last-containers-replaced-and-alone", "n2 seems to lead the cluster of n2 and n3", "n2 was removed"),
         ("last-containers-hide-an-alarm", "An alarm from before these files can still be on", "seems to be over"),
-        ("restored-without-the-added-node", "The restored cluster doesn't contain 91f3aa", "was a mistake: Somebody"),
+        ("restored-without-the-added-node", "The restored cluster doesn't contain 91f3aa", 'the change: "Somebody'),
         ("late-leader-is-removed", "whether somebody removed n1 on purpose", "Check whether n1 gets enough CPU"),
         ("others-join-the-restored", "Keep each old data directory", "Stop n1, remove it"),
         ("last-containers-alarm-removed", "This began at 19:31:49 or earlier", "Nobody could write from"),

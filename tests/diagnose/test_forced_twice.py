@@ -45,9 +45,15 @@ def test_nodes_that_are_killed_together_get_one_finding() -> None:
 
 
 def test_the_steps_begin_with_the_forced_start_that_has_formed_the_old_cluster(tmp_path: Path) -> None:
-    steps = '1  11:23:03  n1 starts with `--force.*"the old cluster".*\n  2  11:23:24  n1 starts with `--force'
+    steps = '1  11:23:03  n1 starts with `--force.*"the old cluster".*\n  2  11:23:24  n1 restarts, and still has'
 
     assert re.search(steps, before_the_repair(tmp_path))
+
+
+def test_the_headline_says_that_nobody_has_removed_the_flag(tmp_path: Path) -> None:
+    headline = before_the_repair(tmp_path).partition("\n")[0]
+
+    assert "Probably nobody removed this flag after the start at 11:23:03." in headline
 
 
 def test_after_the_restore_one_step_repeats_the_writes_of_each_old_directory() -> None:

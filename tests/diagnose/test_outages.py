@@ -66,7 +66,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
     [
         ("tls-35", "Later, at 07:25:28, n3 starts again."),
         ("swappanic-35/n5.log.gz", "If n4 has n5's data, the two data directories are swapped."),
-        ("swappanic-35/n4.log.gz", "Do this step only while n5 runs with its own ID at its own address."),
+        ("swappanic-35/n4.log.gz", "So do this step only while n5 runs with its own ID at its own address."),
         ("twoplain-35", "n4 starts without its earlier flag `--peer-cert-file=p/ok.crt`."),
         ("twocas-35", "Do this first: If n1 is still down, start it"),
         ("twocas-35", "n5 got the same change. To undo the change, you also need `--peer-trusted-ca-file=p/ca.crt`"),
@@ -96,7 +96,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("wipenew-35", "Somebody has removed n2 and added it again."),
         ("emptymajority-35", "Do this first: If n3 still runs, stop it at once"),
         ("torn-35", "n2 logged an error at 07:24:48. raftlab found no sign"),
-        ("torn-35", ". If the cluster has a majority again, remove n2."),
+        ("torn-35", "has a majority again. If n2's data is still damaged or missing, remove n2."),
         ("clone-35/n3.log.gz", "Don't remove n2"),
         ("cid-35/n1.log.gz", "n1 and n3 had different cluster IDs. raftlab can't tell which"),
         ("jwt-35", "`open no.pub: no such file or directory`"),

@@ -377,6 +377,7 @@ def test_a_restart_does_not_look_like_a_membership_change():
     reader.use("All events")
 
     assert "n1 is starting and doesn't know the voters yet" in reader.view.text
+    assert "n1 is starting, and fills its list of nodes step by step. The list so far: voter" in reader.view.text
     assert "no voters" not in reader.view.text
 
 

@@ -41,7 +41,8 @@ def with_change_check(known: Evidence, finding: Finding, changes: list[Change], 
     if first.others:  # This node hasn't changed. Perhaps the others have.
         check = sentences(tr("Check which of these values is right."), change)
     else:
-        check = tr("Ask your team whether this change at {time} was a mistake: {change}", time=time, change=change)
+        question = tr('Ask your team whether the change at {time} was a mistake. This is the change: "{change}"')
+        check = question.format(time=time, change=change)
     has_less_space = finding.kind == "no-space" and first.flag == "quota-backend-bytes" and not first.can_raise_a_limit
     if has_less_space and any(it.purpose == "equal-limits" and first.node in it.stops for it in finding.do_first):
         return finding  # The advice already raises this node's limit.

@@ -112,8 +112,9 @@ def _program(history: ClusterHistory, system: System) -> str:
     return found[0] if len(found) == 1 else ""
 
 
-def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, ...]:
-    """Return the actions of the finding about `node`. If they name only this node, advise to repeat them."""
+def for_all_nodes(found: list[Finding], nodes: list[str], node: str) -> tuple[Action, ...]:
+    """Return the actions of the first finding, about `node`. If they name only this node, advise to repeat them."""
+    first, *others = found
     named = (it for it in first.do_first if it.mentions.intersection(first.nodes) and it.purpose != "once")
     own = [it for it in named if not it.mentions.issuperset(nodes)]
     rebuilds = [it for it in first.do_first if it.purpose == "new-cluster"]
@@ -122,6 +123,7 @@ def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, 
     if rebuilds or first.kind in kinds_with("shared-advice"):
         too = fill(tr("Do this step for {rest}, too."), values)
         new = {it: replace(it, text=sentences(it.text, too), mentions=it.mentions.union(nodes)) for it in own}
+        new = {old: _with_other_values(it, others) for old, it in new.items()}
         return tuple(it if it in rebuilds else new.get(it, it) for it in first.do_first)
     note = (
         tr("In the commands, use each node's own values, such as its address.") if any(it.command for it in own) else ""
@@ -131,3 +133,14 @@ def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, 
         text = tr("The previous step is for {node}. Repeat it for {rest}.")
     repeat = filled(Advice(text, reason=note), values)
     return (*first.do_first, repeat) if own else first.do_first
+
+
+def _with_other_values(action: Action, others: list[Finding]) -> Action:
+    """Say which words of the command differ for the other nodes. The user must not run all commands at once."""
+    words, notes = action.command.split(), []
+    for other in others:
+        commands = (it.command.split() for it in other.do_first if it.purpose == action.purpose)
+        theirs = next((it for it in commands if len(it) == len(words) and it[:2] == words[:2]), words)
+        values = [f"`{new}`" for old, new in zip(words, theirs, strict=True) if old != new]
+        notes.append(fill(tr("For {nodes}, use {values} in the command."), {"nodes": [*other.nodes], "values": values}))
+    return replace(action, reason="\n".join(filter(None, (*notes, action.reason))))

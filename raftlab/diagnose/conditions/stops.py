@@ -108,6 +108,8 @@ def find_time_without_majority(case: Case) -> bool:
     case.nodes = sorted(first_stops)
     case.stops.down_later = [it for it in case.nodes if _is_after(history, first_stops[it], case.start_us + SLACK)]
     case.stops.down_first = [it for it in case.nodes if it not in case.stops.down_later]
+    running_observer = {case.first.observer}.difference(it.node for it in downs)
+    case.stops.down_but_observer = [it for it in case.stops.down_first if it not in running_observer]
     case.mark("last_node", max(first_stops.values(), key=lambda it: it.at_us, default=None))
     return case.end_us - case.start_us > (0 if history.simulated else _SHORTEST_OUTAGE)
 

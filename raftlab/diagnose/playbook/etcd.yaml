@@ -310,7 +310,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       command: &add-again |-
         etcdctl member remove {id} &&
         etcdctl member add {name} --peer-urls={peer_url}
-      risk: "Risk: perhaps {owner}'s data now exists only on {node}. Do this step only while {owner} runs with its own ID at its own address. Find the nodes by their IDs and peer URLs, not by their names."
+      risk: "Risk: if {owner} has lost its own data, {node} can have the last copy. So do this step only while {owner} runs with its own ID at its own address. Find the nodes by their IDs and peer URLs, not by their names."
       reason: "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Set `--initial-cluster` to the value that `etcdctl member add` printed. If this value has the same name twice, correct it: {owner}'s URL needs {owner}'s own name. Then start {node} with `--initial-cluster-state=existing`."
     - text: "{?!own_id}When all nodes are running and healthy, run `etcdctl member list`. If {owner}'s line has a wrong name or client URL, restart {owner} with its old data."
       reason: At each start, a node stores its name and its client URL in the cluster. If the cluster has only two voters, nobody can write during the restart.
@@ -536,13 +536,16 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       - text: "{?cannot_commit}The cluster needs a majority, but {hanging} didn't answer. Check that its machine and its process are running."
         command: ps -eo pid,stat,comm
         reason: "`T` in the column `STAT` means that a process is paused. To continue it, run `kill -CONT` with its process ID."
-      - text: "{?cannot_commit}{?can_recover}If the cluster has a majority again, remove {node}. Add it again with an empty directory. Replace only one node at a time."
+      - &replace-later
+        text: "{?cannot_commit}{?can_recover}{?!without_good_data}If the cluster has a majority again, remove {node}. Add it again with an empty directory. Replace only one node at a time."
         skips_through: restart-watchers
         wipes: true
         purpose: add-node
         removes_node: true
         command: *add-again
         reason: &start-again "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed.\nWhen both commands have worked, move {node}'s data directory to another place, if it exists. Start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
+      - <<: *replace-later
+        text: "{?cannot_commit}{?can_recover}{?without_good_data}Skip this step unless you have found intact data, and the cluster has a majority again. If {node}'s data is still damaged or missing, remove {node}. Add it again with an empty directory. Replace only one node at a time."
       - <<: *before-rebuild
         text: "{?can_need_rebuild}Rebuild the cluster: without {too_damaged}, too few voters can start. First stop all nodes and clients, and copy each node's data directory."
         begins_certain_rebuild: true
@@ -1251,22 +1254,23 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       reason: etcd counts two URLs with the same name as one node.
   already-running:
     - {text: "{?back}Find out what blocked {node}'s start, so that this doesn't happen again."}
-    - {text: "{?!back}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
-    - text: "{?!address}{?!back}If that process is an older, healthy copy of {node}, keep it, and stop the new one."
-    - text: "{?!address}{?!back}If that process is an older copy of {node} that hangs or doesn't answer, end it with `kill -9`. If it is another program, such as a backup, end it normally."
+    - {text: "{?!back}{?other_error}If this error returns, find the process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: "Before you stop this process, check that it isn't an etcd node that the cluster needs."}
+    - {text: "{?!back}{?!other_error}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
+    - text: "{?!address}{?!back}{?!other_error}If that process is an older, healthy copy of {node}, keep it, and stop the new one."
+    - text: "{?!address}{?!back}{?!other_error}If that process is an older copy of {node} that hangs or doesn't answer, end it with `kill -9`. If it is another program, such as a backup, end it normally."
       is_fallback: true
       reason: "If {node}'s new process still waits for the lock, it then continues by itself. Otherwise start {node} with its old data."
-    - text: "{?address}{?!back}If no process uses the port now, start {node}. Perhaps its old process was still shutting down."
+    - text: "{?address}{?!back}{?!other_error}If no process uses the port now, start {node}. Perhaps its old process was still shutting down."
       starts: [node]
-    - text: "{?address}{?!back}If the blocking process is {node} itself and it works, let it run. Stop the service or the script that starts {node} a second time."
+    - text: "{?address}{?!back}{?!other_error}If the blocking process is {node} itself and it works, let it run. Stop the service or the script that starts {node} a second time."
       reason: "To test {node}, run `etcdctl endpoint status` with its client URL and your TLS flags. If {node} doesn't answer for 30 s, end it with `kill -9`. Then start {node} with its old data."
-    - text: "{?address}{?is_other_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
+    - text: "{?address}{?is_other_port}{?!back}{?!other_error}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       starts: [node]
       reason: "{address} is probably {node}'s address for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."
-    - text: "{?is_raft_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
+    - text: "{?is_raft_port}{?!back}{?!other_error}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       starts: [node]
       reason: "Port {raft_port} is {node}'s port for other nodes, in `--listen-peer-urls`. If you change it, the cluster must store the new URL. That needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`."
-    - text: "{?address}{?!is_raft_port}{?!is_other_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
+    - text: "{?address}{?!is_raft_port}{?!is_other_port}{?!back}{?!other_error}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       starts: [node]
       reason: If you change the port that other nodes connect to, the cluster must store the new URL. That needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`.
   shutdown-hangs:

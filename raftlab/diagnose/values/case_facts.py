@@ -104,6 +104,13 @@ class CaseFacts:
         return self._known.time(earlier.at_us) if earlier else self.time
 
     @property
+    def kept_the_flag(self) -> bool:
+        """The node has no other start between the mark "earlier_force" and the start of the case."""
+        case, earlier = self._case, self._case.marks.get("earlier_force")
+        starts = case.history.all("started", case.node, earlier.at_us, case.first.at_us) if earlier else ()
+        return len(starts) == 1
+
+    @property
     def end(self) -> str:
         """The end of the case."""
         return self._known.time(self._case.end_us)

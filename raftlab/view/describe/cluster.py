@@ -77,7 +77,7 @@ def _config(event: e.ConfigChanged) -> str:
     if event.starting and not event.config.members():
         return tr("{node} is starting and doesn't know the voters yet", node=event.node)
     if event.starting:
-        words = tr("{node} is starting. So far, it has read this configuration: {config}")
+        words = tr("{node} is starting, and fills its list of nodes step by step. The list so far: {config}")
     elif event.config.outgoing and event.index:
         words = tr("{node} now uses the joint configuration of entry {index}: {config}")
     elif event.config.outgoing:

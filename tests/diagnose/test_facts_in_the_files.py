@@ -1,0 +1,41 @@
+"""The answer must use what the files show, and must not contradict it. All log files come from real etcd clusters."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.diagnose.test_ways_through_the_advice import answer
+
+
+@pytest.mark.parametrize(
+    ("folder", "right", "wrong"),
+    [
+        ("typo-and-busy-port", "Perhaps 9f8413 is the ID of the node in n4.log.gz.", "the ID of n3"),
+        ("typo-after-busy-port", "If this error returns, find the process that blocks n4", "If no process uses the"),
+        ("two-databases-deleted", "no majority without n1 and n2.", "no majority without n1, n2 and n3"),
+        ("two-databases-deleted", "If n2's data is still damaged or missing, remove n2.", "again, remove n2"),
+        ("forced-after-silent-end", "n2 is down. The log lines of n3 end at 13:04:12", "lines of n2"),
+    ],
+)
+def test_the_answer_agrees_with_the_files(folder: str, right: str, wrong: str) -> None:
+    text = answer(folder)
+
+    assert right in text
+    assert wrong not in text
+
+
+def test_the_answer_shows_both_addresses_of_a_node_that_was_added_with_a_typo() -> None:
+    text = answer("typo-and-busy-port")
+
+    assert "The cluster expects 9f8413 at `http://127.0.0.1:34319`." in text
+    assert "The node in n4.log.gz tried to listen for other nodes at `127.0.0.1:34314`." in text
+
+
+def test_a_voter_that_fails_to_join_is_no_reserve() -> None:
+    assert "If one more node fails, nobody can write." in answer("typo-after-busy-port")
+
+
+def test_a_step_for_several_nodes_gives_the_values_of_each_node() -> None:
+    text = answer("two-databases-deleted")
+
+    assert "For n3, use `1d9a4cecc5b062a1`, `n3` and `--peer-urls=http://127.0.0.1:34513` in the command." in text
