@@ -21,7 +21,7 @@ _PYTEST_END: Final = re.compile(r"(?m)^.+\.py:\d+: ([A-Z]\w+)$")
 """A call has a file, a line and often a function. A traceback ends with the last call and the exception's name."""
 _LIBRARY: Final = re.compile(r"/lib(64)?/(python|pypy)[\d.]*t?/|/(site|dist)-packages/|^<|\braftlab_recorder\.py$")
 _RAFT_FILE: Final = re.compile(r"(?i)raft|node|server")
-_NODE_STEP: Final = re.compile(r"_*(handle|on_|receive|tick)")
+_NODE_STEP: Final = re.compile(r"_*(handle|on_|receive|tick$)")
 """A function whose name begins like this usually handles a message or a timer."""
 _TEST_FILE: Final = re.compile(r"(?i)(?<![a-z])test|conftest")
 
@@ -37,7 +37,7 @@ def python_exception(output: Path) -> Abort | None:
     if not own:
         return None
     files, lines, functions = zip(*own, strict=True)
-    is_in_step = exception == "AssertionError" and any(map(_NODE_STEP.match, functions[:-1]))
+    is_in_step = exception == "AssertionError" and any(map(_NODE_STEP.match, functions))
     is_mistake = (exception in _MISTAKES or _is_callback(files)) and not _TEST_FILE.search(files[-1])
     abort = Abort(f"{files[-1]}:{lines[-1]}", is_in_recorder=False, exception=exception)
     return abort if is_in_step or is_mistake else None

@@ -814,6 +814,9 @@ def test_an_assertion_in_a_callback_replaces_the_hint_about_a_follower(files: st
     [
         ("run handle apply", "AssertionError", True),
         ("run _on_append_entries apply", "AssertionError", True),
+        ("run handle_append_entries", "AssertionError", True),
+        ("run tick apply", "AssertionError", True),
+        ("tick_until_leader assert_one_leader", "AssertionError", False),
         ("one_command wait_for_apply", "AssertionError", False),
         ("handle_request wait", "TimeoutError", False),
     ],

@@ -908,8 +908,8 @@ def test_a_try_waits_for_the_learner_before_it_fails() -> None:
     controls.give(Restart("n5"))
     controls.show.finish()
     assert controls.remark == (
-        "It is still your turn. Time usually runs after an action. "
-        "Now it waits: without another action, your try can fail. Act, or press `space` to watch."
+        "It is still your turn. The simulation has paused early, because you may need another action. "
+        "Act now, or press `space` to watch."
     )
 
     controls.show.play_on()

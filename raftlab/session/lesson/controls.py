@@ -194,8 +194,8 @@ class LessonControls:
             return ""
         if self.show.stops_early:
             return tr(
-                "It is still your turn. Time usually runs after an action. "
-                "Now it waits: without another action, your try can fail. Act, or press `space` to watch."
+                "It is still your turn. The simulation has paused early, because you may need another action. "
+                "Act now, or press `space` to watch."
             )
         return self.wanted_test or tr("It is your turn. The simulation waits until you act or press `space`.")
 

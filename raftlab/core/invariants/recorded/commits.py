@@ -98,7 +98,7 @@ class Commits:
         if was_committed:
             words = stored(
                 "{node} commits entry {index} before it commits an entry from its own term {term}. This time, the "
-                "leader of term {first_term} had already committed the entry."
+                "leader of term {first_term} had already committed the entry. But that can be just luck."
             )
         elif is_everywhere:
             words = stored(
