@@ -11,9 +11,9 @@ INSTALL := $(BIN)/python -m pip install --quiet --disable-pip-version-check
 unexport PYTHONDONTWRITEBYTECODE
 
 # Each of these folders gets its own process, and the longest ones start first. This is faster than `pytest -n`,
-# because only one process imports a folder's tests and fills their caches. Tests often wait, so 6 jobs fit on 2 cores.
-JOBS ?= 6
-FOLDERS := $(addprefix tests/,tui session web lab diagnose cli importers explore scene)
+# because only one process imports a folder's tests and fills their caches. Tests often wait, so 4 jobs fit on 2 cores.
+JOBS ?= 4
+FOLDERS := $(addprefix tests/,tui session web diagnose cli importers lab explore scene)
 pytest = report=$$($(BIN)/pytest --timeout 300 $(1) 2>&1); status=$$?; printf '%s\n' "$@:" "$$report"; exit $$status
 
 .PHONY: run test types $(FOLDERS) other-tests site soak bench format clean

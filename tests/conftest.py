@@ -42,14 +42,14 @@ gc.set_threshold(500_000, 10, 50)
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
-    """Leave most cases of a test with the mark `sample` to `make soak`. `make test` always runs the same quarter."""
+    """Leave most cases of a test with the mark `sample` to `make soak`. `make test` always runs the same eighth."""
     cases = defaultdict(list)
     for it in items:
         if it.get_closest_marker("sample") and not it.get_closest_marker("soak"):
             cases[it.function].append(it)
     for alike in cases.values():
-        # In the order of the parameters, each fourth case would often have the same value, such as "phone".
-        for it in sorted(alike, key=lambda it: crc32(it.name.encode()))[ceil(len(alike) / 4) :]:
+        # In the order of the parameters, each eighth case would often have the same value, such as "phone".
+        for it in sorted(alike, key=lambda it: crc32(it.name.encode()))[ceil(len(alike) / 8) :]:
             it.add_marker("soak")
 
 

@@ -258,6 +258,7 @@ def test_a_shared_moment_appears_in_another_page_and_a_clicker_presents(visit):
     page.wait_for_function("document.activeElement === document.body")
 
 
+@pytest.mark.soak
 def test_a_chinese_browser_gets_chinese_until_the_reader_switches(visit, site):
     page = visit("#/learn", locale="zh-CN")
     assert page.get_attribute("html", "lang") == "zh"
