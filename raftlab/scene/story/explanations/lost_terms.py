@@ -132,7 +132,7 @@ def _own_list(cluster: Cluster, node: str) -> str:
     if own.outgoing:
         needs = tr("{node} needs majorities of the old and the new voters.", node=node)
     nodes = list_or_count(others)
-    differ = tr_count("{nodes} uses another list.", "{nodes} use another list.", len(others), nodes=nodes)
+    differ = tr_count("But {nodes} uses another list.", "But {nodes} use another list.", len(others), nodes=nodes)
     return sentences(needs, differ)
 
 

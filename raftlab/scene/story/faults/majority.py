@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Config
 
 
-_NO_PART_HAS_BOTH: Final = tr("No part of the network has a majority of both the old voters and the new voters.")
+_NO_PART_HAS_BOTH: Final = tr('"old+new" needs an old and a new majority. No part of the network has both.')
 _WEAK_LEADER: Final = {
     "old": tr("Leader {leader} reaches too few old voters to commit new entries."),
     "new": tr("Leader {leader} reaches too few new voters to commit new entries."),
