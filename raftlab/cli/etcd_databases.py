@@ -13,7 +13,15 @@ from raftlab.cli.output import progress_bar, say, say_note, table
 from raftlab.core.errors import RaftlabError
 from raftlab.language import listed, sentences, tr, tr_count
 lazy from raftlab.importers.etcd.database import Change, Keys, database_in, read_changes, read_keys
-lazy from raftlab.importers.etcd.database_gaps import Gap, by_transaction, differences, gaps_of, newest, unknown_changes
+lazy from raftlab.importers.etcd.database_gaps import (
+    Gap,
+    by_transaction,
+    can_hide_transactions,
+    differences,
+    gaps_of,
+    newest,
+    unknown_changes,
+)
 lazy from raftlab.importers.etcd.wal.requests import shown as printable
 lazy from raftlab.importers.etcd.wal.writes import change_command
 
@@ -117,7 +125,7 @@ def print_missing_keys(other: Path, now: Path, undo: bool) -> None:
     Without `--undo`, raftlab leaves out keys that clients have deleted or changed since FILE. After a `compact`, it
     can't recognize all deleted keys, so read the list first. Some commands begin with `#`, so they don't run. Such a
     command would change a key that the snapshot has, or add a key that had a lease. In a missing transaction, all
-    commands begin with `#`, or none.
+    commands begin with `#`, or none. But after a `compact` in FILE, raftlab can't recognize all transactions.
     """
     cluster, file = read_keys(database_in(now)), database_in(other)
     theirs = read_keys(file)
@@ -131,6 +139,14 @@ def print_missing_keys(other: Path, now: Path, undo: bool) -> None:
         say_note(
             tr("these commands can bring back keys that clients have deleted. Remove each command that you don't want")
         )
+    if can_hide_transactions(changes, cluster, theirs):
+        text = tr(
+            "`compact` has removed old changes from {file}, so raftlab can't recognize all transactions. "
+            "Perhaps these commands repeat only a part of a transaction. "
+            "Before you run them, check which keys your clients change together",
+            file=file,
+        )
+        say_note(text)
     if left_out := [f"`{printable(it)}`" for it in different if it not in wanted]:
         text = tr_count(
             "raftlab left out {count} key that the cluster has deleted or changed later: {keys}. "
@@ -149,7 +165,8 @@ def _print_group(changes: list[Change], cluster: Keys) -> int:
     if any(doubts) and len(changes) > 1:
         text = tr(
             "The next {count} keys belong to one transaction, or to transactions that share keys. "
-            "Run all their commands, or none.",
+            "If the cluster has no newer value for any of them, change them all. "
+            "Otherwise find values that combine both changes, and write these values yourself.",
             count=len(changes),
         )
         say(f"# {text}")
@@ -164,7 +181,7 @@ def _print_group(changes: list[Change], cluster: Keys) -> int:
 def _doubt(change: Change, cluster: Keys) -> str:
     """Return why the command for this change is missing or can do harm, or ""."""
     if not change_command(change.key, None):
-        return tr("This key is too long for a command, or has a zero byte.")
+        return tr("This key is too long for a command, or has a zero byte. Change it with your own client.")
     if change.value is None:
         return tr("In the other data, this key is deleted. To delete it in the cluster, remove the next `#`.")
     if cluster.value_hash(change.key) is not None:

@@ -223,9 +223,13 @@ def _missing_voters(known: Evidence) -> str:
 
 def address_remarks(known: Evidence) -> str:
     """Return the address of each node that has neither a name nor a log file, so the user can find its machine."""
-    urls, text = known.timeline.header.peer_urls, tr("The cluster expects {node} at `{url}`.")
+    urls = known.timeline.header.peer_urls
     unnamed = (it for it in known.missing if is_etcd_id(it) and it in urls)
-    return sentences(*(fill(text, {"node": it, "url": urls[it]}) for it in unnamed))
+    olds = {urls[it]: it for it in known.history.files if it in urls and it not in known.voters}
+    texts = tr("The cluster expects {node} at `{url}`."), tr("{node} is probably the new ID of {old}.")
+    return sentences(
+        *(fill(text, {"node": it, "url": urls[it], "old": olds.get(urls[it])}) for it in unnamed for text in texts)
+    )
 
 
 def owner_remarks(known: Evidence) -> str:

@@ -162,9 +162,11 @@ def test_a_deleted_key_is_named_but_returns_only_with_undo(options, commands, tm
         ("2 x=1, 3 x=2, 3 y=2", "2 x=1, 3 w=1, 4 x=2", [], "y"),
         ("2 x=1, 3 y=1, 4 x, 4 y, 5 y=2", "2 x=1", [], "# x, y"),
         ("2 x=1, 2 y=1", "2 x=1, 2 y=1, 3 x=2, 4 y", ["--undo"], "# x, y"),
+        ("2 x=1, 2 y=1, 3 x=2, 4 y, 5 z=1, 6 x=3, 7 y=3", "3 x=2, 5 z=1, 5 compact", [], "# x, y"),
+        ("2 x=1, 3 x=2, 3 y=2", "2 x=1, 9 z=1, 9 compact", [], "next 2 keys, # x, # y"),
     ],
     ids=["overwrites", "deletes", "changed-again", "two-transactions", "only-new-keys", "cluster-has-the-rest",
-         "deleted-range", "cluster-had-the-transaction"],
+         "deleted-range", "cluster-had-the-transaction", "cluster-compacted-it", "cluster-compacted-other-changes"],
 )  # fmt: skip
 def test_the_commands_repeat_a_whole_transaction_or_nothing_of_it(old, now, options, expected, tmp_path: Path) -> None:
     write_database(tmp_path / "old", old)
@@ -175,6 +177,23 @@ def test_the_commands_repeat_a_whole_transaction_or_nothing_of_it(old, now, opti
     found = re.findall(r"(next \d keys)|(# )?etcdctl \w+ -- (\w)", result.stdout)
     assert ", ".join(map("".join, found)) == expected
     assert f"Keys that need your decision: {expected.count('#')}" in result.stderr
+
+
+@pytest.mark.parametrize(
+    ("old", "warns"),
+    [
+        ("3 order=1, 4 acct=80, 4 compact", True),
+        ("3 order=1, 4 acct=80, 4 compact, 5 order=2, 6 acct=70", True),
+        ("2 acct=100, 2 compact, 3 order=1, 3 acct=90", False),
+    ],
+)
+def test_a_note_warns_if_compact_can_hide_a_missing_transaction(old: str, warns: bool, tmp_path: Path) -> None:
+    write_database(tmp_path / "old", old)
+    write_database(tmp_path / "now", "2 acct=100")
+
+    result = CliRunner().invoke(main, ["etcd", "keys", f"{tmp_path}/old", "--not-in", f"{tmp_path}/now"])
+
+    assert ("only a part of a transaction" in " ".join(result.stderr.split())) == warns
 
 
 def test_after_compact_the_commands_can_bring_a_deleted_key_back(tmp_path: Path) -> None:

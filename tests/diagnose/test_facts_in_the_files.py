@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from raftlab.diagnose import as_text
+from tests.diagnose.test_outages import OUTAGES, diagnosed
 from tests.diagnose.test_ways_through_the_advice import answer
 
 
@@ -11,9 +13,13 @@ from tests.diagnose.test_ways_through_the_advice import answer
     ("folder", "right", "wrong"),
     [
         ("typo-and-busy-port", "Perhaps 9f8413 is the ID of the node in n4.log.gz.", "the ID of n3"),
-        ("typo-after-busy-port", "If this error returns, find the process that blocks n4", "If no process uses the"),
+        ("typo-after-busy-port", "If another process blocks n4's start again", "If no process uses the"),
         ("two-databases-deleted", "no majority without n1 and n2.", "no majority without n1, n2 and n3"),
         ("two-databases-deleted", "If n2's data is still damaged or missing, remove n2.", "again, remove n2"),
+        ("two-databases-deleted", "Then check n3. Repeat this step only for a node that", "time. Do this step for n3"),
+        ("forced-in-a-pair", "at least one other node joins n1", "other nodes join"),
+        ("forced-twice-then-restored", "Stop the clients for this step.", "For Kubernetes, skip this step"),
+        ("forced-while-cut-off", "repeat this step for each copy. Don't restore again", "take the newest one"),
         ("forced-after-silent-end", "n2 is down. The log lines of n3 end at 13:04:12", "lines of n2"),
     ],
 )
@@ -38,4 +44,15 @@ def test_a_voter_that_fails_to_join_is_no_reserve() -> None:
 def test_a_step_for_several_nodes_gives_the_values_of_each_node() -> None:
     text = answer("two-databases-deleted")
 
-    assert "For n3, use `1d9a4cecc5b062a1`, `n3` and `--peer-urls=http://127.0.0.1:34513` in the command." in text
+    assert "For n3, use `1d9a4cecc5b062a1` instead of `1036aa77aca00366`, `n3` instead of `n2` and `--peer-urls" in text
+
+
+def test_the_answer_says_whose_new_id_the_cluster_expects() -> None:
+    assert "2f6d6a is probably the new ID of n3." in as_text(diagnosed(OUTAGES / "readd-35"), 900)
+
+
+def test_the_advice_does_not_describe_log_lines_that_it_has_not_seen() -> None:
+    text = as_text(diagnosed(OUTAGES / "bridge-34/n1.log.gz", OUTAGES / "bridge-34/n3.log.gz"), 900)
+
+    assert "Turn on PreVote" in text
+    assert "n2's log lines" not in text

@@ -60,7 +60,7 @@ def test_after_the_restore_one_step_repeats_the_writes_of_each_old_directory() -
     text = answer(FOLDER)
 
     assert re.findall("raftlab etcd writes .*", text) == ["raftlab etcd writes OLD_DIR --not-in now.db > writes.sh"]
-    assert "If you have skipped the step about `writes.sh`" in text.partition("Also found")[2]
+    assert "`writes.sh` only because the cluster is healthy, go back" in text.partition("Also found")[2]
 
 
 def test_each_alternative_explains_its_placeholders(tmp_path: Path) -> None:
@@ -76,7 +76,7 @@ def test_if_the_forced_node_has_lost_its_data_the_snapshot_comes_from_another_no
     steps = (
         "Don't rebuild the cluster from n1: it started without data",
         "Stop the clients. Wait until one of the other nodes is the leader. Save one snapshot of this node",
-        "stop all nodes, and keep their data. Restore each node from this snapshot. This includes n1",
+        "stop all nodes, and keep their data. Restore each node from this snapshot. Restore n1, too",
         "snapshot restore FILE",
         "> keys.sh",
         "> writes.sh",

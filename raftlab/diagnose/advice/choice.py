@@ -122,7 +122,10 @@ def for_all_nodes(found: list[Finding], nodes: list[str], node: str) -> tuple[Ac
     # Some steps affect all nodes, so nobody should repeat them: a new cluster, or a check of the network.
     if rebuilds or first.kind in kinds_with("shared-advice"):
         too = fill(tr("Do this step for {rest}, too."), values)
-        new = {it: replace(it, text=sentences(it.text, too), mentions=it.mentions.union(nodes)) for it in own}
+        # The user can have repaired one of the nodes, and must not delete its data.
+        check = fill(tr("Then check {rest}. Repeat this step only for a node that still has the same trouble."), values)
+        texts = {it: sentences(it.text, check if it.purpose == "add-node" else too) for it in own}
+        new = {it: replace(it, text=texts[it], mentions=it.mentions.union(nodes)) for it in own}
         new = {old: _with_other_values(it, others) for old, it in new.items()}
         return tuple(it if it in rebuilds else new.get(it, it) for it in first.do_first)
     note = (
@@ -141,6 +144,7 @@ def _with_other_values(action: Action, others: list[Finding]) -> Action:
     for other in others:
         commands = (it.command.split() for it in other.do_first if it.purpose == action.purpose)
         theirs = next((it for it in commands if len(it) == len(words) and it[:2] == words[:2]), words)
-        values = [f"`{new}`" for old, new in zip(words, theirs, strict=True) if old != new]
+        pairs = zip(words, theirs, strict=True)
+        values = [tr("`{new}` instead of `{old}`", new=new, old=old) for old, new in pairs if old != new]
         notes.append(fill(tr("For {nodes}, use {values} in the command."), {"nodes": [*other.nodes], "values": values}))
     return replace(action, reason="\n".join(filter(None, (*notes, action.reason))))

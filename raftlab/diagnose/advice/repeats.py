@@ -31,7 +31,7 @@ def without_repeats(finding: Finding, main: Finding) -> Finding:
         return replace(finding, do_first=main.do_first)
     if finding.kind == "restored" and finding.from_us > main.from_us and main.place_of("repeat-writes") is not None:
         # The main advice lets the user skip its steps if the cluster is healthy. But writes can still be missing.
-        text = tr("If you have skipped the step about `writes.sh` in the main advice, do that step now.")
+        text = tr("If you skipped the step about `writes.sh` only because the cluster is healthy, go back to it now.")
         left = [Action(text) if it.purpose == "repeat-writes" else it for it in left]
     can_be_repaired = restores or main.kind in kinds_with("loses-data")
     left = _without_second_rebuild(left, main)

@@ -391,7 +391,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
         - &last-writes
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, repeat the writes that only the old WALs have."
-          risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first. If you deleted an unwanted change from `keys.sh`, delete it from `writes.sh`, too. But a `#` in `keys.sh` is no reason to delete a change: it can be a confirmed write."
+          risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first. If you deleted an unwanted change from `keys.sh`, delete it from `writes.sh`, too. If a change only has a `#` in `keys.sh`, keep it in `writes.sh`. It can be a confirmed write."
           command: |-
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
@@ -545,7 +545,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
         command: *add-again
         reason: &start-again "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed.\nWhen both commands have worked, move {node}'s data directory to another place, if it exists. Start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
       - <<: *replace-later
-        text: "{?cannot_commit}{?can_recover}{?without_good_data}Skip this step unless you have found intact data, and the cluster has a majority again. If {node}'s data is still damaged or missing, remove {node}. Add it again with an empty directory. Replace only one node at a time."
+        text: "{?cannot_commit}{?can_recover}{?without_good_data}Do this step only if you have found intact data, and the cluster has a majority again. If {node}'s data is still damaged or missing, remove {node}. Add it again with an empty directory. Replace only one node at a time."
       - <<: *before-rebuild
         text: "{?can_need_rebuild}Rebuild the cluster: without {too_damaged}, too few voters can start. First stop all nodes and clients, and copy each node's data directory."
         begins_certain_rebuild: true
@@ -952,7 +952,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - &restore-forced
       <<: *restore-snapshot
       text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}If you choose {node}'s cluster, make sure that {node} runs and still has your keys."
-      ends_with: [*save-and-restore, "{?only_one}This includes {node}. Don't use `--force-new-cluster` when you start {node}."]
+      ends_with: [*save-and-restore, "{?only_one}Restore {node}, too. Don't use `--force-new-cluster` when you start {node}."]
       risk: "Risk: nobody can write until a majority of the restored nodes runs."
       reason: HOST:PORT is the client address of the chosen cluster. Copy FILE to each node before the restore. Don't use `etcdctl member add` instead of this restore. After `--force-new-cluster`, an added node can lack confirmed keys and still look healthy.
     - text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}{?!earlier_force}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
@@ -974,7 +974,8 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - <<: *restore-forced
       text: "{?only_one}{?!old_side}{?!empty}{?old_needs_node}Make sure that {node} runs and still has your keys."
     - <<: *put-keys
-      text: "{?only_one}{?!old_side}{?!empty}You have saved the data of the cluster that you gave up. From this data, copy the keys that the repaired cluster lacks. In the command, this data is OTHER_DATA. If you have copied several directories, take the newest one. To find it, run `raftlab etcd databases dir1 dir2` with all copies."
+      text: "{?only_one}{?!old_side}{?!empty}You have saved the data of the cluster that you gave up. From this data, copy the keys that the repaired cluster lacks. In the command, this data is OTHER_DATA."
+      ends_with: [&which-copy "If you have copied several directories of one cluster, find the newest copy with `raftlab etcd databases dir1 dir2`, and use it. If no copy has all the data, repeat this step for each copy. Don't restore again, even if that command suggests it."]
     - text: "{?only_one}{?!old_side}Don't rebuild the cluster from {node}: it started without data at {empty.time}. If {node} is running, stop it. If the other nodes are down, start them with their data."
       reason: "If {node}'s earlier data still exists, keep a copy of it. Perhaps it has changes that the other nodes don't have."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
@@ -1007,7 +1008,8 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       text: "{?!only_one}Find a running node of the chosen cluster. If this cluster has a leader, take the leader."
       risk: *other-keys
     - <<: *put-keys
-      text: "{?!only_one}Copy the missing keys from the other clusters to the repaired cluster. Do this for one cluster at a time."
+      text: "{?!only_one}Copy the missing keys from the other clusters to the repaired cluster. Do this for one cluster at a time. In the command, OTHER_DATA is the data that you have saved."
+      ends_with: [*which-copy]
     - &forced-writes
       <<: *last-writes
       text: "{?!was_alone}`--force-new-cluster` can drop confirmed writes. The steps above don't always bring them back. So repeat the missing writes from the old WAL of every node."
@@ -1016,9 +1018,14 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
         Read the notes that raftlab prints: the script can skip confirmed writes. If two clusters have changed the same key, only your clients know which value is right. For Kubernetes, skip this step: raftlab can't repeat its transactions.
         To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
     - <<: *forced-writes
-      text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {first_forced_time} or later, and repeat those that you need. When {node} formed its own cluster, it had only its own data. `--force-new-cluster` can also drop confirmed writes."
+      text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {first_forced_time} or later, and repeat those that you need. When {node} formed its own cluster, it had only its own data. `--force-new-cluster` can also drop confirmed writes. Stop the clients for this step."
       wipes: false
       risk: *read-the-script
+      reason: |-
+        Do this step once for each old directory. Begin with the nodes that didn't use `--force-new-cluster`.
+        Read the notes that raftlab prints: the script can skip confirmed writes. If two clusters have changed the same key, only your clients know which value is right.
+        For Kubernetes, don't run the script: raftlab can't repeat its transactions. Read the keys in the script, and check these objects with `kubectl`.
+        To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
     - {<<: *same-hashes, text: "{?!was_alone}After the repair, check that all nodes have the same hash. Stop the clients for this check."}
   certificate-expired:
     - text: Find each expired certificate with the command below, and replace it. Don't restart a running node until you have done this.
@@ -1254,7 +1261,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       reason: etcd counts two URLs with the same name as one node.
   already-running:
     - {text: "{?back}Find out what blocked {node}'s start, so that this doesn't happen again."}
-    - {text: "{?!back}{?other_error}If this error returns, find the process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: "Before you stop this process, check that it isn't an etcd node that the cluster needs."}
+    - {text: "{?!back}{?other_error}If another process blocks {node}'s start again, find this process.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: "Before you stop this process, check that it isn't an etcd node that the cluster needs."}
     - {text: "{?!back}{?!other_error}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
     - text: "{?!address}{?!back}{?!other_error}If that process is an older, healthy copy of {node}, keep it, and stop the new one."
     - text: "{?!address}{?!back}{?!other_error}If that process is an older copy of {node} that hangs or doesn't answer, end it with `kill -9`. If it is another program, such as a backup, end it normally."
@@ -1449,7 +1456,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       text: "{?!has_pre_vote}Turn on PreVote on all nodes. Each node needs a new flag in its settings, and then a restart."
       purpose: once
       command: --pre-vote=true
-      reason: "PreVote seems to be off, because {node}'s log lines show no pre-vote request during this trouble. This flag exists in etcd 3.4 and newer. With PreVote, a node raises its term only if a majority would vote for it. So a slow or cut-off node can't disturb a working leader."
+      reason: "PreVote seems to be off, because raftlab found no pre-vote request from {node} during this trouble. This flag exists in etcd 3.4 and newer. With PreVote, a node raises its term only if a majority would vote for it. So a slow or cut-off node can't disturb a working leader."
       risk: >-
         Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running.
         Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election.
