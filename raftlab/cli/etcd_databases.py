@@ -164,9 +164,9 @@ def _print_group(changes: list[Change], cluster: Keys) -> int:
     doubts = [_doubt(it, cluster) for it in changes]
     if any(doubts) and len(changes) > 1:
         text = tr(
-            "The next {count} keys belong to one transaction, or to transactions that share keys. "
-            "If the cluster has no newer value for any of them, change them all. "
-            "Otherwise find values that combine both changes, and write these values yourself.",
+            "The next {count} keys can belong to one transaction, so keep their values consistent. "
+            "Compare each value with the cluster's value (`etcdctl get KEY`). "
+            "If all values here are the right ones, change all these keys. Otherwise write the right values yourself.",
             count=len(changes),
         )
         say(f"# {text}")

@@ -17,6 +17,7 @@ _MISTAKES: Final = (
 _PYTHON_CALL: Final = re.compile(r'(?m)^  File "(.+)", line (\d+), in (.*)')
 _PYTHON_END: Final = re.compile(r'(?m)^  File ".*\n(?:    .*\n)*(\w+)\b.*\Z')
 _PYTEST_CALL: Final = re.compile(r"(?m)^(.+\.py):(\d+): (?:in (.*))?")
+_PYTEST_FUNCTION: Final = re.compile(r"(?m)^    (?:async )?def (\w+)")
 _PYTEST_END: Final = re.compile(r"(?m)^.+\.py:\d+: ([A-Z]\w+)$")
 """A call has a file, a line and often a function. A traceback ends with the last call and the exception's name."""
 _LIBRARY: Final = re.compile(r"/lib(64)?/(python|pypy)[\d.]*t?/|/(site|dist)-packages/|^<|\braftlab_recorder\.py$")
@@ -37,8 +38,10 @@ def python_exception(output: Path) -> Abort | None:
     if not own:
         return None
     files, lines, functions = zip(*own, strict=True)
-    is_in_step = exception == "AssertionError" and any(map(_NODE_STEP.match, functions))
-    is_mistake = (exception in _MISTAKES or _is_callback(files)) and not _TEST_FILE.search(files[-1])
+    is_in_test = _TEST_FILE.search(files[-1])
+    steps = functions[:-1] if is_in_test else functions  # A test's helper can have a name such as `receive_reply`.
+    is_in_step = exception == "AssertionError" and any(map(_NODE_STEP.match, steps))
+    is_mistake = (exception in _MISTAKES or _is_callback(files)) and not is_in_test
     abort = Abort(f"{files[-1]}:{lines[-1]}", is_in_recorder=False, exception=exception)
     return abort if is_in_step or is_mistake else None
 
@@ -59,5 +62,7 @@ def _last_traceback(text: str) -> tuple[str, list[tuple[str, str, str]]]:
         return end[1], _PYTHON_CALL.findall(traceback)
     if ends := list(_PYTEST_END.finditer(text)):
         start = ends[-2].end() if len(ends) > 1 else 0
-        return ends[-1][1], _PYTEST_CALL.findall(text, start, ends[-1].end())
+        *calls, (file, line, _) = _PYTEST_CALL.findall(text, start, ends[-1].end())
+        functions = ["", *_PYTEST_FUNCTION.findall(text, start, ends[-1].end())]  # The last call shows only its code.
+        return ends[-1][1], [*calls, (file, line, functions[-1])]
     return "", []

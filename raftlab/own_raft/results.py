@@ -37,7 +37,11 @@ def write_results(runs: list[Run], folder: Path, *, was_stopped: bool = False) -
         for it in runs
     ]
     if was_stopped:
-        listed.append(Run(RUNNING, result_error=tr("This check was stopped early. Run the tests again.")))
+        listed.append(
+            Run(
+                RUNNING, result_error=tr("The check that made these recordings was stopped early. Run the tests again.")
+            )
+        )
     with whole_file(folder / RESULTS, check=None) as file:
         file.write(json.dumps(msgspec.to_builtins(listed), ensure_ascii=False).encode(errors="replace"))
 

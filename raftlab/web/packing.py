@@ -123,8 +123,12 @@ def _module(file: str) -> str:
 
 def _compiled(name: str, source: bytes) -> bytes:
     kept = _CACHE / hashlib.sha256(name.encode() + source).hexdigest()
-    if not kept.exists():
-        new = kept.with_suffix(f".{os.urandom(8).hex()}")
-        new.write_bytes(_HEADER + marshal.dumps(compile(source, name, "exec", dont_inherit=True, optimize=2)))
+    with suppress(FileNotFoundError):
+        return kept.read_bytes()[len(_HEADER) :]
+    code = marshal.dumps(compile(source, name, "exec", dont_inherit=True, optimize=2))
+    new = kept.with_suffix(f".{os.urandom(8).hex()}")
+    new.write_bytes(_HEADER + code)
+    with suppress(FileExistsError):  # In Pyodide, this fails if another build has just written the same file.
         new.replace(kept)
-    return kept.read_bytes()[len(_HEADER) :]
+    new.unlink(missing_ok=True)
+    return code

@@ -814,7 +814,7 @@ def test_an_assertion_in_a_callback_replaces_the_hint_about_a_follower(files: st
     [
         ("run handle apply", "AssertionError", True),
         ("run _on_append_entries apply", "AssertionError", True),
-        ("run handle_append_entries", "AssertionError", True),
+        ("run receive apply", "AssertionError", True),
         ("run tick apply", "AssertionError", True),
         ("tick_until_leader assert_one_leader", "AssertionError", False),
         ("one_command wait_for_apply", "AssertionError", False),
@@ -829,6 +829,19 @@ def test_an_assertion_during_a_step_replaces_the_hint_about_a_follower(file, cal
     text = raftlab("check -- sh -c", 'cp run "$RAFTLAB"; cat output; false').stdout
 
     assert (f"The test stops with `{exception}` at {file}:9." in text) == stops
+    assert ("`nextIndex`" in text) != stops
+
+
+@pytest.mark.parametrize(("file", "stops"), [("raft.py", True), ("test_raft.py", False)])
+def test_the_last_call_is_a_step_only_outside_the_tests(file: str, stops: bool) -> None:
+    Path("run").write_text(recording(f"{STORED}; a commit=1; c term=1"))
+    Path("output").write_text(  # This is how pytest prints a traceback.
+        "    def test_gap():\n>       receive()\n\ntest_raft.py:3: \n_ _ _ _ \n\n"
+        f"    def receive():\n>       assert 0\nE       AssertionError\n\n{file}:9: AssertionError\n"
+    )
+
+    text = raftlab("check -- sh -c", 'cp run "$RAFTLAB"; cat output; false').stdout
+
     assert ("`nextIndex`" in text) != stops
 
 

@@ -162,11 +162,11 @@ def test_a_deleted_key_is_named_but_returns_only_with_undo(options, commands, tm
         ("2 x=1, 3 x=2, 3 y=2", "2 x=1, 3 w=1, 4 x=2", [], "y"),
         ("2 x=1, 3 y=1, 4 x, 4 y, 5 y=2", "2 x=1", [], "# x, y"),
         ("2 x=1, 2 y=1", "2 x=1, 2 y=1, 3 x=2, 4 y", ["--undo"], "# x, y"),
-        ("2 x=1, 2 y=1, 3 x=2, 4 y, 5 z=1, 6 x=3, 7 y=3", "3 x=2, 5 z=1, 5 compact", [], "# x, y"),
+        ("2 x=1, 3 x=2, 3 y=2, 5 z=1", "2 x=1, 3 w=1, 5 z=1, 5 compact", [], "next 2 keys, # x, # y"),
         ("2 x=1, 3 x=2, 3 y=2", "2 x=1, 9 z=1, 9 compact", [], "next 2 keys, # x, # y"),
     ],
     ids=["overwrites", "deletes", "changed-again", "two-transactions", "only-new-keys", "cluster-has-the-rest",
-         "deleted-range", "cluster-had-the-transaction", "cluster-compacted-it", "cluster-compacted-other-changes"],
+         "deleted-range", "cluster-had-the-transaction", "same-write-on-both-sides", "cluster-compacted-other-changes"],
 )  # fmt: skip
 def test_the_commands_repeat_a_whole_transaction_or_nothing_of_it(old, now, options, expected, tmp_path: Path) -> None:
     write_database(tmp_path / "old", old)
@@ -184,6 +184,7 @@ def test_the_commands_repeat_a_whole_transaction_or_nothing_of_it(old, now, opti
     [
         ("3 order=1, 4 acct=80, 4 compact", True),
         ("3 order=1, 4 acct=80, 4 compact, 5 order=2, 6 acct=70", True),
+        ("2 acct=100, 3 order=1, 3 compact", True),
         ("2 acct=100, 2 compact, 3 order=1, 3 acct=90", False),
     ],
 )

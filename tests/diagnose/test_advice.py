@@ -155,7 +155,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("newips-35", "there is no leader after 5 minutes, rebuild the cluster."),
         ("emptymajority-35", "Do this first: If n3 still runs, stop it at once."),
         ("emptyrepair-35", "2. Keep n2 stopped."),
-        ("forcenew-35", "Restore each node from this snapshot. Restore n3, too."),
+        ("forcenew-35", "Restore each node from this snapshot. Don't leave n3 out."),
         ("forcenew-35", " snapshot restore FILE "),
         ("swaponefile-35", "are swapped. Then stop both nodes, start each with its own data, and skip all later"),
         ("forcenew-35", "still look healthy.\n  5b. Or, if you choose the old cluster"),

@@ -76,7 +76,7 @@ def test_if_the_forced_node_has_lost_its_data_the_snapshot_comes_from_another_no
     steps = (
         "Don't rebuild the cluster from n1: it started without data",
         "Stop the clients. Wait until one of the other nodes is the leader. Save one snapshot of this node",
-        "stop all nodes, and keep their data. Restore each node from this snapshot. Restore n1, too",
+        "stop all nodes, and keep their data. Restore each node from this snapshot. Don't leave n1 out",
         "snapshot restore FILE",
         "> keys.sh",
         "> writes.sh",

@@ -2213,4 +2213,4 @@ def test_the_causes_of_a_win_explain_a_jump_of_the_term():
     reader.use("n2 leads term 8.")
 
     assert re.search(r"election in term 4.*n2 becomes a follower in term 7.*in term 8", "".join(texts(reader, "cause")))
-    assert "A small line below an event says why this event matters." in reader.view.text
+    assert "A small line below an event says what followed from it, or why it matters." in reader.view.text

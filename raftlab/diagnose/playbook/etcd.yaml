@@ -391,7 +391,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
         - &last-writes
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, repeat the writes that only the old WALs have."
-          risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first. If you deleted an unwanted change from `keys.sh`, delete it from `writes.sh`, too. If a change only has a `#` in `keys.sh`, keep it in `writes.sh`. It can be a confirmed write."
+          risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first. If you deleted an unwanted change from `keys.sh`, delete it from `writes.sh`, too. If a change only has a `#` in `keys.sh`, leave its line in `writes.sh` as it is. It can be a confirmed write."
           command: |-
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
@@ -595,7 +595,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - *repair
   damaged-files:
     - &copy {text: "{?!rebuild_is_certain}Copy the data directory of {node} to a safe place.", command: "cp -a {data_dir} BACKUP_DIR"}
-    - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, put the file back while {node} isn't running. If all nodes run after that, skip the next steps."
+    - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, put the file back while {node} isn't running. If all nodes run after this step, skip the next steps."
       stops: [node]
       reason: If etcd has made an empty `db` in its place, overwrite this empty file.
     - text: "{?!behind}{?!bad_sum}{?!bad_length}{?!database}Check whether somebody has moved or deleted files from {node}'s folders `member/snap` and `member/wal`. If you find these files, put them back and start {node}."
@@ -952,7 +952,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
     - &restore-forced
       <<: *restore-snapshot
       text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}If you choose {node}'s cluster, make sure that {node} runs and still has your keys."
-      ends_with: [*save-and-restore, "{?only_one}Restore {node}, too. Don't use `--force-new-cluster` when you start {node}."]
+      ends_with: [*save-and-restore, "{?only_one}Don't leave {node} out. Don't use `--force-new-cluster` when you start {node}."]
       risk: "Risk: nobody can write until a majority of the restored nodes runs."
       reason: HOST:PORT is the client address of the chosen cluster. Copy FILE to each node before the restore. Don't use `etcdctl member add` instead of this restore. After `--force-new-cluster`, an added node can lack confirmed keys and still look healthy.
     - text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}{?!earlier_force}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."

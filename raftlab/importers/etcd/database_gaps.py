@@ -36,25 +36,19 @@ def unknown_changes(own: Keys, theirs: Keys) -> dict[bytes, Version]:
     return {key: it for key, it in differences(own, theirs).items() if (key, it) not in own.history}
 
 
-def _missing_versions(own: Keys, theirs: Keys) -> set[tuple[bytes, Version]]:
-    """Return the versions that only `theirs` stores. Leave out those that `own` has probably lost by `compact`."""
-    # Two clusters count their revisions separately. So only a later, shared version shows that `own` had a version.
-    shared = max((it.revision for _, it in theirs.history & own.history), default=0)
-    return {(key, it) for key, it in theirs.history - own.history if it.revision > min(shared, own.compacted)}
-
-
 def can_hide_transactions(changes: Sequence[Change], own: Keys, theirs: Keys) -> bool:
     """Return whether `compact` in `theirs` can have removed a part of a transaction that `by_transaction` needs."""
     keys = {it.key for it in changes}
-    return any(key in keys and it.revision <= theirs.compacted for key, it in _missing_versions(own, theirs))
+    return any(key in keys and it.revision <= theirs.compacted for key, it in theirs.history - own.history)
 
 
 def by_transaction(changes: Sequence[Change], own: Keys, theirs: Keys) -> list[list[Change]]:
     """Return the changes in groups. Keys are in one group if a transaction that `own` lacks has changed them together.
 
     All changes of a transaction have one revision. Older changes count, too: a client can have changed one key again.
+    After a `compact` in `own`, a group can be too large. That is safer than half a transaction.
     """
-    unknown = _missing_versions(own, theirs)
+    unknown = theirs.history - own.history
     # Deletions alone don't prove a transaction: they can come from a range or a lease.
     with_put = {it.revision for _, it in unknown if it.value_hash is not None}
     linked = {it.key: [it.key] for it in changes}

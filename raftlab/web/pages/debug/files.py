@@ -59,7 +59,10 @@ class _Drop(NamedTuple):
 
 def _example_note() -> Element:
     # In the election of term 3, the logs of n2 and n3 end at entry 28. So no majority had these entries.
-    note = tr("This example is from a real etcd cluster. n1 deletes entries 29 to 34, but they were never committed.")
+    note = tr(
+        "This example is from a real etcd cluster. "
+        "No committed entry was lost: n1 deletes only uncommitted entries (29 to 34)."
+    )
     return tag("p.dropped", note, " ", tag("a", tr("Lesson 22 explains this outage."), href="#/learn/a-real-outage"))
 
 

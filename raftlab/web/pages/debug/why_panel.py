@@ -26,7 +26,8 @@ def why_panel(cursor: Cursor) -> Child:
     effects = [_row(cursor, it) for it in selection.explained.effects]
     rows = event_list(
         cursor,
-        any(it.note for it in causes) and _sentence(tr("A small line below an event says why this event matters.")),
+        any(it.note for it in causes)
+        and _sentence(tr("A small line below an event says what followed from it, or why it matters.")),
         _sentence(found.introduction),
         (it.view(cursor, cursor.visit) for it in causes),
         _sentence(found.remark),
