@@ -298,7 +298,7 @@ def test_on_a_low_screen_a_lesson_keeps_its_steps_in_view_and_the_legend_covers_
     page.wait_for_selector(".verdict")
     page.keyboard.press("n")
     page.locator(".option").first.click()
-    page.get_by_text("Check my answer").click()
+    page.get_by_text("Check (only one try)").click()
     page.wait_for_selector("#key-space")
     page.keyboard.press("n")  # This skips the animation, and stops at the explanation.
     page.wait_for_selector(".verdict")
