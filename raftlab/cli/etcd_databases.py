@@ -132,13 +132,6 @@ def print_missing_keys(other: Path, now: Path, undo: bool) -> None:
     different = differences(cluster, theirs)
     wanted = different if undo else unknown_changes(cluster, theirs)
     changes = read_changes(file, wanted)
-    doubts = sum(_print_group(it, cluster) for it in by_transaction(changes, cluster, theirs))
-    added = len(changes) - doubts
-    say_note(tr("keys to add: {added}. Keys that need your decision: {comments}", added=added, comments=doubts))
-    if added and (undo or cluster.compacted > theirs.revision):
-        say_note(
-            tr("these commands can bring back keys that clients have deleted. Remove each command that you don't want")
-        )
     if can_hide_transactions(changes, cluster, theirs):
         text = tr(
             "`compact` has removed old changes from {file}, so raftlab can't recognize all transactions. "
@@ -147,6 +140,14 @@ def print_missing_keys(other: Path, now: Path, undo: bool) -> None:
             file=file,
         )
         say_note(text)
+        say("# " + " ".join(text.split()))  # The user can have only the script. A comment must stay on one line.
+    doubts = sum(_print_group(it, cluster) for it in by_transaction(changes, cluster, theirs))
+    added = len(changes) - doubts
+    say_note(tr("keys to add: {added}. Keys that need your decision: {comments}", added=added, comments=doubts))
+    if added and (undo or cluster.compacted > theirs.revision):
+        say_note(
+            tr("these commands can bring back keys that clients have deleted. Remove each command that you don't want")
+        )
     if left_out := [f"`{printable(it)}`" for it in different if it not in wanted]:
         text = tr_count(
             "raftlab left out {count} key that the cluster has deleted or changed later: {keys}. "

@@ -255,6 +255,8 @@ def _start_before_other_trouble(case: Case) -> list[Sign]:
     # If other nodes complain about the node, then the node's own complaints are about other trouble.
     signs = [it for it in case.signs if it.peer == node or case.first.peer != node]
     last_us = max(map(surely_wrong_us, signs))
+    if case.kind == "forced-new-cluster":
+        last_us += START_TIME  # This start is the trouble itself.
     starts = history.all("started", node, max(case.first.at_us, last_us) + 1) if node else []
     follows = history.all("follows", node, starts[0].at_us, starts[-1].at_us) if len(starts) > 1 else []
     return starts[:1] if any(it.peer != node for it in follows) else []

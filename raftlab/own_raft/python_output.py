@@ -22,7 +22,7 @@ _PYTEST_END: Final = re.compile(r"(?m)^.+\.py:\d+: ([A-Z]\w+)$")
 """A call has a file, a line and often a function. A traceback ends with the last call and the exception's name."""
 _LIBRARY: Final = re.compile(r"/lib(64)?/(python|pypy)[\d.]*t?/|/(site|dist)-packages/|^<|\braftlab_recorder\.py$")
 _RAFT_FILE: Final = re.compile(r"(?i)raft|node|server")
-_NODE_STEP: Final = re.compile(r"_*(handle|on_|receive|tick$)")
+_NODE_STEP: Final = re.compile(r"_*(handle|on_|receive|tick(?!et|_until))")
 """A function whose name begins like this usually handles a message or a timer."""
 _TEST_FILE: Final = re.compile(r"(?i)(?<![a-z])test|conftest")
 
@@ -39,7 +39,8 @@ def python_exception(output: Path) -> Abort | None:
         return None
     files, lines, functions = zip(*own, strict=True)
     is_in_test = _TEST_FILE.search(files[-1])
-    steps = functions[:-1] if is_in_test else functions  # A test's helper can have a name such as `receive_reply`.
+    # A test's helper can have a name such as `receive_reply`. So the last call counts only in the Raft's own file.
+    steps = functions if _RAFT_FILE.search(files[-1]) and not is_in_test else functions[:-1]
     is_in_step = exception == "AssertionError" and any(map(_NODE_STEP.match, steps))
     is_mistake = (exception in _MISTAKES or _is_callback(files)) and not is_in_test
     abort = Abort(f"{files[-1]}:{lines[-1]}", is_in_recorder=False, exception=exception)

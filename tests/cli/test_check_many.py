@@ -815,7 +815,7 @@ def test_an_assertion_in_a_callback_replaces_the_hint_about_a_follower(files: st
         ("run handle apply", "AssertionError", True),
         ("run _on_append_entries apply", "AssertionError", True),
         ("run receive apply", "AssertionError", True),
-        ("run tick apply", "AssertionError", True),
+        ("run tick_election apply", "AssertionError", True),
         ("tick_until_leader assert_one_leader", "AssertionError", False),
         ("one_command wait_for_apply", "AssertionError", False),
         ("handle_request wait", "TimeoutError", False),
@@ -832,8 +832,8 @@ def test_an_assertion_during_a_step_replaces_the_hint_about_a_follower(file, cal
     assert ("`nextIndex`" in text) != stops
 
 
-@pytest.mark.parametrize(("file", "stops"), [("raft.py", True), ("test_raft.py", False)])
-def test_the_last_call_is_a_step_only_outside_the_tests(file: str, stops: bool) -> None:
+@pytest.mark.parametrize(("file", "stops"), [("raft.py", True), ("test_raft.py", False), ("cluster.py", False)])
+def test_the_last_call_is_a_step_only_in_the_raft(file: str, stops: bool) -> None:
     Path("run").write_text(recording(f"{STORED}; a commit=1; c term=1"))
     Path("output").write_text(  # This is how pytest prints a traceback.
         "    def test_gap():\n>       receive()\n\ntest_raft.py:3: \n_ _ _ _ \n\n"

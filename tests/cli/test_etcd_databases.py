@@ -195,6 +195,7 @@ def test_a_note_warns_if_compact_can_hide_a_missing_transaction(old: str, warns:
     result = CliRunner().invoke(main, ["etcd", "keys", f"{tmp_path}/old", "--not-in", f"{tmp_path}/now"])
 
     assert ("only a part of a transaction" in " ".join(result.stderr.split())) == warns
+    assert result.stdout.startswith("# `compact` has removed") == warns
 
 
 def test_after_compact_the_commands_can_bring_a_deleted_key_back(tmp_path: Path) -> None:

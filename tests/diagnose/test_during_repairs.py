@@ -486,7 +486,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("second-voter-and-stop", "first: If n1 is still down, start it", "First follow"),
         ("slow-disks-and-deaf-leader", "a could not hear leader b", "no trouble"),
         ("forced-while-cut-off", "If you deleted an unwanted change from `keys.sh`", "Before your repair, did a node"),
-        ("forced-while-cut-off", "a `#` in `keys.sh`, keep it in `writes.sh`", "left a change out"),
+        ("forced-while-cut-off", "Then leave its line in `writes.sh` as it is", "left a change out"),
         ("killed-in-turn", "n2 and n3 lose their connections to n1", "If you didn't stop n2,"),
         ("tiny-delay-then-slow-disk", "too late.  (n1.log.gz:83)", "Also found"),
         ("outage-then-restart", "Also found: Leader n2 was stopped with a signal", "Also found: n2 and n3"),

@@ -17,9 +17,18 @@ from tests.diagnose.test_ways_through_the_advice import answer
         ("two-databases-deleted", "no majority without n1 and n2.", "no majority without n1, n2 and n3"),
         ("two-databases-deleted", "If n2's data is still damaged or missing, remove n2.", "again, remove n2"),
         ("two-databases-deleted", "Then check n3. Repeat this step only for a node that", "time. Do this step for n3"),
+        ("forced-then-restarted", "From 14:09:32 on, n1 was in its own", "Later, at 14:09:28"),
         ("forced-in-a-pair", "at least one other node joins n1", "other nodes join"),
-        ("forced-twice-then-restored", "Stop the clients for this step.", "For Kubernetes, skip this step"),
-        ("forced-while-cut-off", "repeat this step for each copy. Don't restore again", "take the newest one"),
+        (
+            "forced-twice-then-restored",
+            "If you will run the script, stop the clients first. For Kubernetes, leave kube-apiserver running.",
+            "For Kubernetes, skip this step",
+        ),
+        (
+            "forced-while-cut-off",
+            "repeat this step for each copy. Begin with the copy whose values you need most",
+            "take the newest one",
+        ),
         ("forced-after-silent-end", "n2 is down. The log lines of n3 end at 13:04:12", "lines of n2"),
     ],
 )

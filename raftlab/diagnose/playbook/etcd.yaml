@@ -245,7 +245,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       purpose: check-keys
       skips_through: new-cluster
       reason: OLD_KEY is one of the last keys that clients created before the trouble. If the old keys are there, let only the restored nodes run. Keep the data directories of the other nodes.
-    - text: "{?!later_restore}Check whether somebody has already repaired the cluster. If it is healthy, and has your oldest and your newest keys, skip the next steps: they can delete data."
+    - text: "{?!later_restore}Check whether somebody has already repaired the cluster. If all your nodes are in one healthy cluster with your oldest and your newest keys, skip the next steps: they can delete data."
       command: etcdctl endpoint health --cluster; etcdctl alarm list
       reason: Without a leader, these commands can fail with `context deadline exceeded`. A node can be healthy and still have wrong data. So also read a few important keys from each node.
   crashed: &on-purpose [{text: "Open this run with `raftlab debug`, and press `f` to go to the next fault.", reason: A command in `raftlab etcd up` caused this fault.}]
@@ -391,7 +391,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
         - &last-writes
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, repeat the writes that only the old WALs have."
-          risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first. If you deleted an unwanted change from `keys.sh`, delete it from `writes.sh`, too. If a change only has a `#` in `keys.sh`, leave its line in `writes.sh` as it is. It can be a confirmed write."
+          risk: "Risk: these commands make the script `writes.sh`, which can overwrite a client's new value. So keep the clients stopped until the script has finished. The script can also repeat a mistake that you wanted to undo, or a write that etcd never confirmed. So read it first. If you deleted an unwanted change from `keys.sh`, delete it from `writes.sh`, too. Did raftlab put a `#` before a change in `keys.sh`? Then leave its line in `writes.sh` as it is. It can be a confirmed write."
           command: |-
             etcdctl --endpoints=CLIENT_URL snapshot save now.db
             raftlab etcd writes OLD_DIR --not-in now.db > writes.sh
@@ -975,7 +975,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
       text: "{?only_one}{?!old_side}{?!empty}{?old_needs_node}Make sure that {node} runs and still has your keys."
     - <<: *put-keys
       text: "{?only_one}{?!old_side}{?!empty}You have saved the data of the cluster that you gave up. From this data, copy the keys that the repaired cluster lacks. In the command, this data is OTHER_DATA."
-      ends_with: [&which-copy "If you have copied several directories of one cluster, find the newest copy with `raftlab etcd databases dir1 dir2`, and use it. If no copy has all the data, repeat this step for each copy. Don't restore again, even if that command suggests it."]
+      ends_with: [&which-copy "If you have copied several directories of one cluster, find the newest copy with `raftlab etcd databases dir1 dir2`, and use it. If no copy has all the data, repeat this step for each copy. Begin with the copy whose values you need most. If that command suggests a restore, ignore this suggestion."]
     - text: "{?only_one}{?!old_side}Don't rebuild the cluster from {node}: it started without data at {empty.time}. If {node} is running, stop it. If the other nodes are down, start them with their data."
       reason: "If {node}'s earlier data still exists, keep a copy of it. Perhaps it has changes that the other nodes don't have."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
@@ -1018,7 +1018,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
         Read the notes that raftlab prints: the script can skip confirmed writes. If two clusters have changed the same key, only your clients know which value is right. For Kubernetes, skip this step: raftlab can't repeat its transactions.
         To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
     - <<: *forced-writes
-      text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {first_forced_time} or later, and repeat those that you need. When {node} formed its own cluster, it had only its own data. `--force-new-cluster` can also drop confirmed writes. Stop the clients for this step."
+      text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {first_forced_time} or later, and repeat those that you need. When {node} formed its own cluster, it had only its own data. `--force-new-cluster` can also drop confirmed writes. If you will run the script, stop the clients first. For Kubernetes, leave kube-apiserver running."
       wipes: false
       risk: *read-the-script
       reason: |-

@@ -33,7 +33,7 @@ _MOST_WITHOUT_CLICK: Final = 20
 _WORDS: Final = tr(
     "A crown marks the **leader**. An **entry** is one change to the data, such as `x=1`. "
     "A dashed entry isn't final yet. "
-    "A filled entry is **committed**: most nodes have saved it, so no crash can erase it. "
+    "A filled entry is **committed**: it is final, and no crash can erase it. "
     "A node's row of entries is its **log**. "
     "The other nodes **confirm** each entry: “I have it.” The counter shows how many nodes have confirmed. "
     "The leader counts itself, too."

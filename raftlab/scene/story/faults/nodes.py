@@ -163,7 +163,7 @@ def _reads_disk(walk: Walk, who: list[str]) -> str:
     if is_sure and all(it.log.last_index and it.commit_index == 0 for it in nodes):
         return tr_count(
             "It reads its term, vote and log from disk, but forgets which entries are committed.",
-            "Each node reads its term, vote and log, but forgets which entries are committed.",
+            "They read their term, vote and log, but forget which entries are committed.",
             count,
         )
     return tr_count(
