@@ -1075,7 +1075,7 @@ def test_a_hint_does_not_suggest_a_crash_that_has_happened() -> None:
 
     show.play.hint()
 
-    assert show.play.hints_shown[0].startswith("Without n1 and n5")
+    assert show.play.hints_shown[0].startswith("Suppose that n1 and n5")
     assert show.play.hint() == "When n1 is down, repair the network (`x`)."
 
 

@@ -758,7 +758,7 @@ def test_a_candidate_with_another_list_is_not_dashed_and_the_captions_name_its_l
     assert not any(show.act(step).end.row("n2").is_learner for step in range(2, 7))
     assert [show.beats[step].reason for step in (2, 4, 8)] == [
         "n2 needs majorities of the old and the new voters. But n3, n4 and n5 use another list.",
-        "Nobody has won term 3. n3 needs a majority of n3, n4 and n5. n2 uses another list.",
+        "Nobody has won term 3. n3 needs a majority of n3, n4 and n5. But n2 uses another list.",
         "A leader that sees a higher term must step down. n2 counts itself as a voter, but n3 doesn't count it.",
     ]
     assert "n3 adds an empty entry" in show.beats[5].reason

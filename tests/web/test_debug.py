@@ -2204,7 +2204,7 @@ def test_only_the_example_says_that_it_is_an_example():
 
 
 def test_the_example_says_why_prevote_seems_to_be_off():
-    assert "n1's log lines show no pre-vote request" in Reader("#/debug/example").view.text
+    assert "raftlab found no pre-vote request from n1" in Reader("#/debug/example").view.text
 
 
 def test_the_causes_of_a_win_explain_a_jump_of_the_term():
