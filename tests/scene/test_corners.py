@@ -40,7 +40,7 @@ APART = "partition: [[n1, n2], [n3]]"
         (3, "", "100 remove: n3", "n3 is not running", "are not running"),
         (
             3, "", "100 members: {voters: [n3, n4, n5], leave: explicit}|400 partition: [[n1, n2, n3], [n4, n5]]",
-            "both the old voters", "enough running",
+            "an old and a new majority. No part", "enough running",
         ),
         (3, "", "100 members: {voters: [n1, n2], mode: joint}", 'confirms "old+new".', '"old+new", too'),
         (3, "", "100 members: [n2]", "n3 as well as itself", "removes n1"),
