@@ -22,8 +22,8 @@ _PYTEST_END: Final = re.compile(r"(?m)^.+\.py:\d+: ([A-Z]\w+)$")
 """A call has a file, a line and often a function. A traceback ends with the last call and the exception's name."""
 _LIBRARY: Final = re.compile(r"/lib(64)?/(python|pypy)[\d.]*t?/|/(site|dist)-packages/|^<|\braftlab_recorder\.py$")
 _RAFT_FILE: Final = re.compile(r"(?i)raft|node|server")
-_NODE_STEP: Final = re.compile(r"_*(handle|on_|receive|tick(?!et|_until))")
-"""A function whose name begins like this usually handles a message or a timer."""
+_NODE_STEP: Final = re.compile(r"(?!.*(until|wait))_*(handle|on_|receive|tick(?!et))")
+"""A function whose name begins like this usually handles a message or a timer, unless it waits."""
 _TEST_FILE: Final = re.compile(r"(?i)(?<![a-z])test|conftest")
 
 

@@ -816,6 +816,7 @@ def test_an_assertion_in_a_callback_replaces_the_hint_about_a_follower(files: st
         ("run _on_append_entries apply", "AssertionError", True),
         ("run receive apply", "AssertionError", True),
         ("run tick_election apply", "AssertionError", True),
+        ("tick_and_wait assert_one_leader", "AssertionError", False),
         ("tick_until_leader assert_one_leader", "AssertionError", False),
         ("one_command wait_for_apply", "AssertionError", False),
         ("handle_request wait", "TimeoutError", False),

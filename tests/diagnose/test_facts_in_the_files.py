@@ -21,7 +21,7 @@ from tests.diagnose.test_ways_through_the_advice import answer
         ("forced-in-a-pair", "at least one other node joins n1", "other nodes join"),
         (
             "forced-twice-then-restored",
-            "If you will run the script, stop the clients first. For Kubernetes, leave kube-apiserver running.",
+            "Stop the clients before you run the commands below. With Kubernetes, you only read the script",
             "For Kubernetes, skip this step",
         ),
         (

@@ -1018,7 +1018,7 @@ advice:  # A list inside a list is a group of actions that several kinds share. 
         Read the notes that raftlab prints: the script can skip confirmed writes. If two clusters have changed the same key, only your clients know which value is right. For Kubernetes, skip this step: raftlab can't repeat its transactions.
         To run the script, use `ETCDCTL_ENDPOINTS=CLIENT_URL bash -ex writes.sh`. With TLS, also set `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
     - <<: *forced-writes
-      text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {first_forced_time} or later, and repeat those that you need. When {node} formed its own cluster, it had only its own data. `--force-new-cluster` can also drop confirmed writes. If you will run the script, stop the clients first. For Kubernetes, leave kube-apiserver running."
+      text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {first_forced_time} or later, and repeat those that you need. When {node} formed its own cluster, it had only its own data. `--force-new-cluster` can also drop confirmed writes. Stop the clients before you run the commands below. With Kubernetes, you only read the script, so kube-apiserver can keep running."
       wipes: false
       risk: *read-the-script
       reason: |-
